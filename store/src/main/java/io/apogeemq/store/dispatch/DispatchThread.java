@@ -138,7 +138,7 @@ public final class DispatchThread implements AutoCloseable {
                 trouble = "";
                 log.info("queue files can be written again physicalOffset={}", dispatched.value());
             }
-            return 0;
+            return dispatched.value() > from ? 0 : untilCaughtUp;
         } catch (IOException e) {
             trouble = "queue files can't be written, consumers see nothing new: " + e;
             if (!failing) {
@@ -153,7 +153,9 @@ public final class DispatchThread implements AutoCloseable {
         }
     }
 
+    /** @param limit may lie within a record: RocketMQ's slaves confirm bytes */
     private void walk(long from, long limit) throws IOException {
+        long written = commitLog.writtenOffset();
         long at = from;
         int count = 0;
         DispatchRecord record = dispatcher.record();
@@ -162,6 +164,9 @@ public final class DispatchThread implements AutoCloseable {
             while (at < limit && count < RECORDS_PER_TURN) {
                 boolean taken;
                 if (recent.find(at) && !dispatcher.needsLog(recent.topic())) {
+                    if (at + recent.recordBytes() > limit) {
+                        break;
+                    }
                     taken = dispatcher.dispatch(recent, at);
                 } else {
                     long behind = damagedRanges.pass(at);
@@ -169,10 +174,17 @@ public final class DispatchThread implements AutoCloseable {
                         at = Math.min(behind, limit);
                         continue;
                     }
-                    RecordCheck check = read(at, limit);
+                    RecordCheck check = read(at, written);
                     if (check != RecordCheck.VALID) {
-                        at = skip(check, at, limit);
+                        long next = skip(check, at, written);
+                        if (next > limit) {
+                            break;
+                        }
+                        at = next;
                         continue;
+                    }
+                    if (at + dispatcher.scanner().recordBytes() > limit) {
+                        break;
                     }
                     taken = dispatcher.dispatch();
                 }
@@ -261,9 +273,10 @@ public final class DispatchThread implements AutoCloseable {
     public void close() {
         thread.close();
         closing = true;
-        turn();
-        while (!failing && dispatched.value() < end()) {
+        long before;
+        do {
+            before = dispatched.value();
             turn();
-        }
+        } while (!failing && dispatched.value() > before && dispatched.value() < end());
     }
 }
