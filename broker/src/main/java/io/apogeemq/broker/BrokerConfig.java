@@ -24,6 +24,7 @@ import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.store.StoreConfig;
 import io.apogeemq.store.flush.FlushConfig;
 import io.apogeemq.store.index.IndexConfig;
+import io.apogeemq.store.timer.TimerConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,6 +49,7 @@ public record BrokerConfig(
         PullConfig pull,
         RegistrationConfig registration,
         StoreConfig store,
+        TimerConfig timers,
         Path configDir,
         ConfigValues values,
         Optional<Path> file) {
@@ -60,6 +62,7 @@ public record BrokerConfig(
         requireNonNull(pull, "pull");
         requireNonNull(registration, "registration");
         requireNonNull(store, "store");
+        requireNonNull(timers, "timers");
         requireNonNull(configDir, "configDir");
         requireNonNull(values, "values");
         requireNonNull(file, "file");
@@ -86,6 +89,7 @@ public record BrokerConfig(
                         values.duration(BrokerConfigKeys.REGISTER_NAME_SERVER_PERIOD),
                         values.duration(BrokerConfigKeys.REGISTER_BROKER_TIMEOUT_MILLS)),
                 store,
+                DelayKeys.timers(values),
                 store.rootDir().resolve("config"),
                 withDerivedDefaults(values, identity, store),
                 file);
@@ -208,6 +212,7 @@ public record BrokerConfig(
     private static Duration ackTimeout(ConfigValues values) {
         return values.duration(
                 ReplicationKeys.role(values) == BrokerRole.SYNC_MASTER
+                                || values.bool(ReplicationKeys.ENABLE_CONTROLLER_MODE)
                         ? ReplicationKeys.SLAVE_TIMEOUT
                         : BrokerConfigKeys.SYNC_FLUSH_TIMEOUT);
     }
@@ -294,8 +299,12 @@ public record BrokerConfig(
         return ReplicationConfig.of(values);
     }
 
-    /** A copy in another role. */
-    BrokerConfig as(BrokerRole role, long brokerId) {
+    /**
+     * A copy in another role.
+     *
+     * @param current the settings with the changes that were made at run time
+     */
+    BrokerConfig as(BrokerRole role, long brokerId, ConfigValues current) {
         return new BrokerConfig(
                 identity.withId(brokerId),
                 bindAddress,
@@ -304,9 +313,10 @@ public record BrokerConfig(
                 pull,
                 registration,
                 store,
+                timers,
                 configDir,
                 BrokerConfigKeys.SCHEMA.update(
-                        values,
+                        current,
                         Map.of(
                                 BrokerConfigKeys.BROKER_ROLE.name(), role.name(),
                                 BrokerConfigKeys.BROKER_ID.name(), Long.toString(brokerId))),
@@ -323,6 +333,7 @@ public record BrokerConfig(
                 other,
                 registration,
                 store,
+                timers,
                 configDir,
                 values,
                 file);
@@ -338,6 +349,7 @@ public record BrokerConfig(
                 pull,
                 change.apply(registration),
                 store,
+                timers,
                 configDir,
                 values,
                 file);
@@ -353,6 +365,7 @@ public record BrokerConfig(
                 pull,
                 registration,
                 change.apply(store),
+                timers,
                 configDir,
                 values,
                 file);
@@ -368,6 +381,7 @@ public record BrokerConfig(
                 pull,
                 registration,
                 store,
+                timers,
                 configDir,
                 values,
                 file);

@@ -32,9 +32,14 @@ import io.apogeemq.broker.transaction.EndTransactionProcessor;
 import io.apogeemq.broker.transaction.TransactionAdmin;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.ProcessorTable;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestProcessor;
+import io.apogeemq.remoting.server.RequestRefused;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /**
  * Maps request codes to processors and threads. Requests without an executor are handled on the io
@@ -51,7 +56,27 @@ final class BrokerRequests {
             TopicProcessor topics,
             ServerRebalance rebalance,
             Replication replication,
-            Administration administration) {}
+            BooleanSupplier hasUnconfirmedTail,
+            Runnable onRoleNotice,
+            Administration administration) {
+        /** For requests that would show messages which the next master may lack. */
+        RequestProcessor ifConfirmed(RequestProcessor processor) {
+            return (request, reply) -> {
+                if (hasUnconfirmedTail.getAsBoolean()) {
+                    throw new RequestRefused(
+                            ResponseCode.SERVICE_NOT_AVAILABLE,
+                            "the other replicas have not confirmed this broker's log yet, try again");
+                }
+                processor.process(request, reply);
+            };
+        }
+
+        /** Only the answer to a heartbeat counts: a notice may be old, and from anybody. */
+        void roleNotice(RemotingCommand request, Reply reply) {
+            onRoleNotice.run();
+            reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+        }
+    }
 
     record Administration(
             BrokerAdmin broker,
@@ -118,7 +143,7 @@ final class BrokerRequests {
             Processors p, MasterProcessors master, Executor admin, Runnable publish) {
         ProcessorTable.Builder table = ProcessorTable.builder().beforeAnswers(publish);
         serve(table, p, admin);
-        administer(table, p.administration, admin);
+        administer(table, p, admin);
         accept(table, master, admin);
         change(table, p, admin);
         return table.build();
@@ -127,7 +152,7 @@ final class BrokerRequests {
     static ProcessorTable ofSlave(Processors p, Executor admin) {
         ProcessorTable.Builder table = ProcessorTable.builder();
         serve(table, p, admin);
-        administer(table, p.administration, admin);
+        administer(table, p, admin);
         for (int code : MASTER_ONLY) {
             table.on(
                     code,
@@ -194,12 +219,13 @@ final class BrokerRequests {
                 .on(RequestCode.QUERY_ASSIGNMENT, p.rebalance::assign)
                 // replication
                 .on(RequestCode.ATTACH_REPLICA, p.replication::attach, admin)
+                .on(RequestCode.NOTIFY_BROKER_ROLE_CHANGED, p::roleNotice)
                 // offset
                 .on(RequestCode.QUERY_CONSUMER_OFFSET, p.offsets::query)
                 .on(RequestCode.UPDATE_CONSUMER_OFFSET, p.offsets::update)
-                .on(RequestCode.GET_MAX_OFFSET, p.offsets::max)
+                .on(RequestCode.GET_MAX_OFFSET, p.ifConfirmed(p.offsets::max))
                 .on(RequestCode.GET_MIN_OFFSET, p.offsets::min)
-                .on(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, p.offsets::search, admin)
+                .on(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, p.ifConfirmed(p.offsets::search), admin)
                 .on(RequestCode.GET_EARLIEST_MSG_STORETIME, p.offsets::earliest, admin)
                 // topic
                 .on(RequestCode.GET_TOPIC_CONFIG, p.topics::config, admin)
@@ -208,7 +234,8 @@ final class BrokerRequests {
                 .on(RequestCode.GET_TOPIC_STATS_INFO, p.topics::stats, admin);
     }
 
-    private static void administer(ProcessorTable.Builder table, Administration a, Executor admin) {
+    private static void administer(ProcessorTable.Builder table, Processors p, Executor admin) {
+        Administration a = p.administration;
         table
                 // broker
                 .on(RequestCode.GET_BROKER_RUNTIME_INFO, a.broker::runtimeInfo, admin)
@@ -234,8 +261,8 @@ final class BrokerRequests {
                 .on(RequestCode.QUERY_TOPICS_BY_CONSUMER, a.progress::topicsOfGroup, admin)
                 .on(RequestCode.QUERY_SUBSCRIPTION_BY_CONSUMER, a.progress::subscription, admin)
                 // messages
-                .on(RequestCode.VIEW_MESSAGE_BY_ID, a.view::view, admin)
-                .on(RequestCode.QUERY_MESSAGE, a.query::query, admin)
+                .on(RequestCode.VIEW_MESSAGE_BY_ID, p.ifConfirmed(a.view::view), admin)
+                .on(RequestCode.QUERY_MESSAGE, p.ifConfirmed(a.query::query), admin)
                 .on(RequestCode.GET_BROKER_HA_STATUS, a.haStatus, admin)
                 .on(RequestCode.GET_BROKER_EPOCH_CACHE, a.epochs, admin);
     }

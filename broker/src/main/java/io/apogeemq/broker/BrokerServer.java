@@ -1,38 +1,25 @@
 package io.apogeemq.broker;
 
 import io.apogeemq.broker.config.BrokerConfigKeys.BrokerRole;
+import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.failover.Election;
 import io.apogeemq.broker.failover.FailoverConfig;
 import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.RoleKeeper;
-import io.apogeemq.broker.replication.CatchUp;
-import io.apogeemq.broker.replication.GroupMembers;
+import io.apogeemq.broker.failover.Slaves;
 import io.apogeemq.broker.replication.StoreChanges;
-import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.common.concurrent.Loops;
-import io.apogeemq.common.io.AtomicFile;
-import io.apogeemq.remoting.client.ClientConfig;
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
-import io.apogeemq.remoting.server.ConnectionListener;
-import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.transport.EventLoops;
-import io.apogeemq.store.MessageStore;
-import io.apogeemq.store.StoreState;
-import io.apogeemq.store.append.RefusalReason;
-import io.apogeemq.store.dispatch.ArrivalListener;
+import io.apogeemq.store.StoreException;
 import io.apogeemq.store.file.StoreFiles;
-import io.apogeemq.store.recovery.ClosedStore;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,33 +28,46 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * slave  ──▶ master   in place: the store stays open
- * master ──▶ slave    the store is closed and opened again, which drops every lock, waiting response
+ * master ──▶ any      the store is closed and opened again, which drops every lock, waiting response
  *                     and timer of the old role
  * </pre>
  *
  * The configuration names the role, or a controller does: {@link RoleKeeper}.
  *
- * <p>Threads: any thread starts, closes and changes the role, one at a time, guarded by {@code
- * lock}.
+ * <p>Threads: one builds and starts, any closes. In between only the thread {@code role} changes the
+ * role and opens the store.
  */
 public final class BrokerServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BrokerServer.class);
+    private static final Duration RETRY = Duration.ofSeconds(2);
 
-    private static final Duration SLAVES_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration SLAVES_INTERVAL = Duration.ofMillis(200);
-    private static final Duration DISPATCH_TIMEOUT = Duration.ofMinutes(1);
+    /** What the broker is in its group. */
+    private record Role(BrokerRole kind, long brokerId, Leadership leadership) {
+        boolean isMaster() {
+            return kind != BrokerRole.SLAVE;
+        }
+    }
 
-    private final EventLoops loops;
-    private final StoreFiles files;
+    /** What happens to the store while it is closed. */
+    private interface StoreChange {
+        void apply() throws IOException;
+    }
+
+    private final BrokerConfig config; // as at the start
+    private final Machine machine;
     private final FreePorts freePorts; // null: the port is configured
-    private final ReentrantLock lock = new ReentrantLock();
+    private final MemberStore store;
     private final Optional<Elected> elected;
+    private final Loop roleThread;
+    private final AtomicBoolean closed = new AtomicBoolean();
+    private volatile Role wanted; // null until an elected broker knows its role
+    private volatile StoreChange wantedChange; // by the current term; null: none
 
-    // written under lock
-    private volatile BrokerConfig config;
-    private volatile BrokerTerm term; // null until an elected broker knows its role
-    private volatile MessageStore store;
-    private boolean isClosed;
+    // written by: role
+    private volatile BrokerTerm term; // the latest one; null before the first
+    private volatile boolean hasFailed; // the last change did
+    private Role role; // of the latest term
+    private long retryNanos;
 
     /**
      * Opens the store and the tables without serving yet.
@@ -75,29 +75,26 @@ public final class BrokerServer implements AutoCloseable {
      * @param loops io threads, shared with the rest of the process and not closed here
      */
     public BrokerServer(BrokerConfig configured, EventLoops loops) {
-        this(configured, loops, StoreFiles.onDisk());
+        this(configured, Machine.of(loops), StoreFiles.onDisk());
     }
 
-    /** Uses another file system, e.g. one that fails. */
-    BrokerServer(BrokerConfig configured, EventLoops loops, StoreFiles files) {
-        this.loops = loops;
-        this.files = files;
+    /** A broker on another machine or file system, such as a simulated one. */
+    public BrokerServer(BrokerConfig configured, Machine machine, StoreFiles files) {
+        this.machine = machine;
         boolean anyPort = configured.identity().port() == 0;
         this.freePorts = anyPort ? FreePorts.reserve(configured.bindAddress()) : null;
         this.config = anyPort ? configured.onPort(freePorts.port()) : configured;
-        this.elected = config.failover().map(Elected::new);
+        this.store = new MemberStore(config, files, this::onArrival, machine);
+        this.elected = config.failover().map(failover -> new Elected(failover, files));
+        this.roleThread = machine.loop("role", this::turn, this::roleThreadFailed);
         boolean done = false;
         try {
-            open(elected.isPresent() || !config.isMaster());
-            if (elected.isEmpty()) {
-                boolean mayLack =
-                        store.mayHaveLostMessages() || config.replication().isSynchronous();
-                if (config.isMaster() && mayLack) {
-                    catchUp();
-                }
-                term = newTerm(Leadership.CONFIGURED);
-            }
+            open();
             done = true;
+        } catch (IOException e) {
+            throw new StoreException(
+                    "store '" + config.store().rootDir() + "' can't be opened: " + e.getMessage(),
+                    e);
         } finally {
             if (!done) {
                 close();
@@ -105,102 +102,44 @@ public final class BrokerServer implements AutoCloseable {
         }
     }
 
-    private void open(boolean isSlave) {
-        store = openStore(isSlave);
-        if (isSlave) {
-            store.follow();
+    private void open() throws IOException {
+        if (elected.isEmpty() && config.isMaster()) {
+            store.openAsMaster();
+        } else {
+            store.openAsSlave();
+        }
+        if (elected.isEmpty()) {
+            wanted =
+                    new Role(
+                            ReplicationKeys.role(config.values()),
+                            config.identity().brokerId(),
+                            Leadership.CONFIGURED);
+            buildTerm(wanted, config);
         }
     }
 
-    /**
-     * After a power cut, records can be missing between others. A slave cuts its log there and fetches
-     * the rest again: it must not lead with a hole in its log.
-     */
-    private MessageStore openStore(boolean isSlave) {
-        try {
-            ClosedStore closed = new ClosedStore(config.store(), files);
-            long wholeBelow = isSlave ? closed.wholeBelow() : 0;
-            MessageStore opened = openStore();
-            if (isSlave && opened.offsets().max() > wholeBelow) {
-                opened.close();
-                closed.truncate(wholeBelow);
-                opened = openStore();
-            }
-            return opened;
-        } catch (IOException e) {
-            throw new UncheckedIOException("the log of this slave can't be read", e);
+    private void buildTerm(Role next, BrokerConfig inRole) throws IOException {
+        role = next;
+        term =
+                new BrokerTerm(
+                        inRole,
+                        store.get(),
+                        next.leadership(),
+                        elected.map(Elected::election),
+                        new Changes(),
+                        machine);
+        if (next.isMaster()) {
+            store.markComplete();
+            store.get().lead();
         }
-    }
-
-    private MessageStore openStore() {
-        return MessageStore.open(
-                config.store(), new Arrivals(), Clock.SYSTEM, files, Loops.threads());
-    }
-
-    /**
-     * Fetches messages that this master has lost, but not its slaves: in a power cut, or because its
-     * store is an older copy. Otherwise the slaves would delete them.
-     */
-    private void catchUp() {
-        store.follow();
-        store.start();
-        try (RemotingClient client = newClient()) {
-            GroupMembers members =
-                    new GroupMembers(
-                            config.identity(), config.registration().nameServers(), client);
-            new CatchUp(config.identity(), store, client, Clock.SYSTEM).run(slaves(members));
-        }
-        // The slave may not have heard yet that its last messages were confirmed.
-        store.confirmUpTo(Long.MAX_VALUE);
-        awaitApplied(store.replicaLog().restart());
-        store.lead();
-    }
-
-    /**
-     * The slaves that name servers know. After a power cut of all machines they may start later than
-     * this master, which waits for them if it has promised that they have its messages.
-     */
-    private List<String> slaves(GroupMembers members) {
-        long deadline = System.nanoTime() + SLAVES_TIMEOUT.toNanos();
-        List<String> slaves = members.slaves();
-        boolean mayWait = store.mayHaveLostMessages() && config.replication().isSynchronous();
-        while (mayWait && slaves.isEmpty() && System.nanoTime() - deadline < 0) {
-            LockSupport.parkNanos(SLAVES_INTERVAL.toNanos());
-            slaves = members.slaves();
-        }
-        return slaves;
-    }
-
-    /** Waits until the log is on disk and in the queues up to an offset. */
-    private void awaitApplied(long logEnd) {
-        store.flushed().reach(logEnd, DISPATCH_TIMEOUT).join();
-        store.dispatched().reach(logEnd, DISPATCH_TIMEOUT).join();
-    }
-
-    private RemotingClient newClient() {
-        return new RemotingClient(
-                ClientConfig.DEFAULT, loops, ProcessorTable.NONE, ConnectionListener.NONE);
-    }
-
-    private BrokerTerm newTerm(Leadership leadership) {
-        return new BrokerTerm(
-                config,
-                store,
-                leadership,
-                elected.map(it -> new Election(it.roles::master, it.epochs)),
-                new Changes(),
-                loops);
     }
 
     /** Passes new messages to the current term. On the dispatch thread. */
-    private final class Arrivals implements ArrivalListener {
-        @Override
-        public void onArrival(
-                String topic, int queueId, long queueOffset, long tagsCode, long storeTimestamp) {
-            BrokerTerm now = term;
-            if (now != null) {
-                now.onArrival(topic, queueId, queueOffset, tagsCode, storeTimestamp);
-            }
+    private void onArrival(
+            String topic, int queueId, long queueOffset, long tagsCode, long storeTimestamp) {
+        BrokerTerm now = term;
+        if (now != null) {
+            now.onArrival(topic, queueId, queueOffset, tagsCode, storeTimestamp);
         }
     }
 
@@ -209,174 +148,156 @@ public final class BrokerServer implements AutoCloseable {
      * broker, after three seconds at most. An elected broker does that when it has its role.
      */
     public void start() {
-        lock.lock();
-        try {
-            if (freePorts != null) {
-                freePorts.close();
-            }
-            store.start();
-            if (term != null) {
-                term.start();
-                term.awaitRegistered();
-            }
-        } finally {
-            lock.unlock();
+        if (freePorts != null) {
+            freePorts.close();
         }
-        elected.ifPresent(Elected::start);
+        store.get().start();
+        if (term != null) {
+            term.start();
+            term.awaitRegistered();
+        }
+        roleThread.start();
+        elected.ifPresent(it -> it.roles.start());
     }
 
     // ---- roles
 
-    private void lead(Leadership leadership) {
-        lock.lock();
+    private void assign(Role next) {
+        if (!next.equals(wanted)) {
+            wanted = next;
+            roleThread.wake();
+        }
+    }
+
+    private long turn() {
+        Role next = wanted;
+        if (Objects.equals(next, role) && wantedChange == null && !hasFailed) {
+            return Loop.UNTIL_WOKEN;
+        }
+        long begin = machine.clock().nanoTime();
+        if (hasFailed && retryNanos - begin > 0) {
+            return retryNanos - begin;
+        }
         try {
-            if (isClosed) {
-                return;
-            }
-            long begin = System.nanoTime();
-            if (term != null) {
-                term.close();
-            }
-            store.confirmUpTo(Long.MAX_VALUE);
-            long end = store.replicaLog().restart();
-            awaitApplied(end);
-            elected.ifPresent(it -> it.epochs.begin(leadership.epoch(), end));
-            config = config.as(BrokerRole.SYNC_MASTER, 0);
-            term = newTerm(leadership);
-            store.lead();
-            term.start();
+            change(next);
+            hasFailed = false;
             log.info(
-                    "this broker is the master now epoch={} logEnd={} millis={}",
-                    leadership.epoch(),
-                    end,
-                    Duration.ofNanos(System.nanoTime() - begin).toMillis());
-        } finally {
-            lock.unlock();
+                    "this broker is {} now epoch={} logEnd={} millis={}",
+                    next.isMaster() ? "the master" : "a slave",
+                    elected.map(Elected::epoch).orElse(0),
+                    store.get().offsets().max(),
+                    Duration.ofNanos(machine.clock().nanoTime() - begin).toMillis());
+        } catch (IOException | RuntimeException e) {
+            if (!hasFailed) {
+                log.error(
+                        "this broker can't take its role and serves nothing, trying again role={}",
+                        next.kind(),
+                        e);
+            }
+            hasFailed = true;
+            retryNanos = machine.clock().nanoTime() + RETRY.toNanos();
+            closeTerm();
+        }
+        return 0;
+    }
+
+    private void change(Role next) throws IOException {
+        closeTerm();
+        StoreChange change = next.isMaster() ? null : wantedChange;
+        wantedChange = null;
+        if (change != null || hasFailed || role != null && role.isMaster()) {
+            store.close();
+            if (change != null) {
+                change.apply();
+            }
+            store.openAsSlave();
+            store.get().start();
+        }
+        if (next.isMaster()) {
+            long logEnd = store.applyAll();
+            if (elected.isPresent()) {
+                elected.get().epochs.begin(next.leadership().epoch(), logEnd);
+            }
+        } else if (elected.isPresent() && elected.get().epoch() == 0) {
+            store.markIncomplete(); // it is new in its group
+        }
+        buildTerm(
+                next,
+                config.as(
+                        next.kind(),
+                        next.brokerId(),
+                        term == null ? config.values() : term.settings()));
+        term.start();
+    }
+
+    private void roleThreadFailed(Throwable cause) {
+        hasFailed = true;
+        log.error("this broker no longer changes its role, restart it", cause);
+    }
+
+    private void closeTerm() {
+        if (term != null) {
+            term.close();
         }
     }
 
-    private void follow(long brokerId) {
-        lock.lock();
-        try {
-            if (isClosed || term != null && !config.isMaster()) {
-                return;
-            }
-            BrokerConfig next = config.as(BrokerRole.SLAVE, brokerId);
-            if (term != null) {
-                log.info("another broker is the master now, this one follows it");
-                reopen(next, closed -> {});
-                return;
-            }
-            config = next;
-            term = newTerm(Leadership.CONFIGURED);
-            term.start();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Opens the store again for a slave. */
-    private void reopen(BrokerConfig next, StoreChange change) {
-        lock.lock();
-        try {
-            if (!isClosed) {
-                closeAll();
-                change.apply(new ClosedStore(config.store(), files));
-                config = next;
-                open(true);
-                term = newTerm(Leadership.CONFIGURED);
-                store.start();
-                term.start();
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("the closed store can't be changed", e);
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** What happens to the store while it is closed. */
-    private interface StoreChange {
-        void apply(ClosedStore closed) throws IOException;
-    }
-
-    /** Changes of a slave's store, on a thread of their own: the one that asks is about to end. */
     private final class Changes implements StoreChanges {
         @Override
         public void truncate(long logEnd) {
-            later(
-                    closed -> {
-                        // It may count deliveries that are about to be removed; the master sends
-                        // another.
-                        Path progress = config.configDir().resolve("delayOffset.json");
-                        files.delete(progress);
-                        files.delete(new AtomicFile(progress).backupPath());
-                        closed.truncate(logEnd);
-                    });
+            wantedChange = () -> store.truncate(logEnd);
+            roleThread.wake();
         }
 
         @Override
         public void beginAt(long firstOffset) {
-            later(closed -> closed.beginAt(firstOffset));
+            wantedChange = () -> store.beginAt(firstOffset);
+            roleThread.wake();
         }
 
-        private void later(StoreChange change) {
-            Thread thread = new Thread(() -> reopenOrLog(change), "reopen");
-            thread.setDaemon(true);
-            thread.start();
-        }
-
-        private void reopenOrLog(StoreChange change) {
-            try {
-                reopen(config, change);
-            } catch (RuntimeException e) { // the boundary of this thread
-                log.error(
-                        "this slave could not open its store again and serves nothing, restart it",
-                        e);
+        @Override
+        public void caughtUp() throws IOException {
+            if (store.isIncomplete()) {
+                store.markComplete();
+                elected.ifPresent(it -> it.roles.wake());
             }
         }
     }
 
     /** A broker whose master is elected by a controller. */
-    private final class Elected implements RoleKeeper.Broker, AutoCloseable {
-        private final RemotingClient client;
+    private final class Elected implements RoleKeeper.Broker {
         private final LogEpochs epochs;
         private final RoleKeeper roles;
 
-        Elected(FailoverConfig failover) {
-            this.client = newClient();
+        Elected(FailoverConfig failover, StoreFiles files) {
             this.epochs = new LogEpochs(files, config.store().rootDir());
-            this.roles =
-                    new RoleKeeper(config.identity(), failover, this, files, client, Clock.SYSTEM);
+            this.roles = new RoleKeeper(config.identity(), failover, this, files, machine);
         }
 
-        void start() {
-            roles.start();
+        Election election() {
+            return new Election(roles::master, epochs, roles::wake);
         }
 
         @Override
         public void lead(Leadership leadership) {
-            BrokerServer.this.lead(leadership);
-            term.replication().onChange(roles::wake);
+            assign(new Role(BrokerRole.SYNC_MASTER, 0, leadership));
         }
 
         @Override
         public void follow(long brokerId) {
-            BrokerServer.this.follow(brokerId);
-            BrokerTerm now = term;
-            if (now != null) {
-                now.follow(roles.master());
+            assign(new Role(BrokerRole.SLAVE, brokerId, Leadership.CONFIGURED));
+            if (term != null) {
+                roles.master().ifPresent(term::follow);
             }
         }
 
         @Override
         public long logEnd() {
-            return store.offsets().max();
+            return store.get().offsets().max();
         }
 
         @Override
         public long confirmedOffset() {
-            return Math.min(store.confirmed().value(), logEnd());
+            return Math.min(store.get().confirmed().value(), logEnd());
         }
 
         @Override
@@ -386,37 +307,17 @@ public final class BrokerServer implements AutoCloseable {
 
         @Override
         public Condition condition() {
-            boolean isBroken =
-                    store.state() instanceof StoreState.NotWritable refusing
-                            && refusing.reason() == RefusalReason.FAIL_STOP;
-            if (isBroken) {
+            if (hasFailed || store.isBroken()) {
                 return Condition.LEAVING;
             }
-            return store.mayHaveLostMessages() && !hasCaughtUp()
-                    ? Condition.RECOVERING
-                    : Condition.READY;
-        }
-
-        private boolean hasCaughtUp() {
-            BrokerTerm now = term;
-            return now != null && now.hasCaughtUp();
+            return store.isIncomplete() ? Condition.RECOVERING : Condition.READY;
         }
 
         @Override
-        public Set<Long> slavesInSync() {
-            BrokerTerm now = term;
-            return now == null ? Set.of() : now.replication().wanted();
-        }
-
-        @Override
-        public void hold(Set<Long> slaves, Set<Long> inSync) {
-            term.replication().hold(slaves, inSync);
-        }
-
-        @Override
-        public void close() {
-            roles.close();
-            client.close();
+        public Optional<Slaves> slaves(int epoch) {
+            return term == null || condition() != Condition.READY
+                    ? Optional.empty()
+                    : term.replication().slaves(epoch);
         }
     }
 
@@ -445,27 +346,14 @@ public final class BrokerServer implements AutoCloseable {
     /** Unregisters, completes requests in flight, and closes the store. */
     @Override
     public void close() {
-        elected.ifPresent(Elected::close); // before the lock: it may be changing the role
-        lock.lock();
-        try {
-            if (!isClosed) {
-                isClosed = true;
-                closeAll();
-                if (freePorts != null) {
-                    freePorts.close();
-                }
-            }
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private void closeAll() {
-        if (term != null) {
-            term.close();
-        }
-        if (store != null) {
+        if (closed.compareAndSet(false, true)) {
+            elected.ifPresent(it -> it.roles.close());
+            roleThread.close();
+            closeTerm();
             store.close();
+            if (freePorts != null) {
+                freePorts.close();
+            }
         }
     }
 }

@@ -52,14 +52,14 @@ record BrokerTables(
      * Loads the tables after the store is open, because offsets are compared with the ends of the
      * queues.
      */
-    static BrokerTables open(BrokerConfig config, MessageStore store) {
-        Clock clock = Clock.SYSTEM;
+    static BrokerTables open(BrokerConfig config, MessageStore store, Clock clock) {
         DurableFiles files = store.smallFiles();
         Duration clientTimeout = config.values().duration(BrokerConfigKeys.CHANNEL_EXPIRED_TIMEOUT);
         LiveConfig live = new LiveConfig(config.values(), config.file(), clock);
         TopicConfigs topics = TopicConfigs.open(files, config.configDir(), clock);
-        if (!topics.wasComplete()) {
-            createMissing(topics, LostTopics.of(store));
+        boolean isPromoted = config.isMaster() && files.exists(slaveMarker(config));
+        if (!topics.wasComplete() || isPromoted) { // a slave gets messages before their topic
+            createMissing(topics, LostTopics.of(store, topics));
         }
         SystemTopics systemTopics = new SystemTopics(config.identity(), config.topics());
         createMissing(topics, systemTopics.initial(live.autoCreateTopics()));
@@ -91,7 +91,10 @@ record BrokerTables(
                                 offsets,
                                 consumers,
                                 store.mayHaveLostMessages()
-                                        || config.isMaster() && files.exists(slaveMarker(config)),
+                                        || isPromoted
+                                        || config.isMaster()
+                                                && files.exists(
+                                                        MemberStore.incompleteMarker(config)),
                                 clock),
                         new FilterTable(),
                         new BrokerStats(config.identity().clusterName(), clock));

@@ -15,7 +15,7 @@ import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.failover.Election;
 import io.apogeemq.broker.failover.EpochProcessor;
 import io.apogeemq.broker.failover.Leadership;
-import io.apogeemq.broker.failover.LogEpochs;
+import io.apogeemq.broker.failover.Master;
 import io.apogeemq.broker.group.ConsumerListProcessor;
 import io.apogeemq.broker.group.HeartbeatProcessor;
 import io.apogeemq.broker.group.QueueLockProcessor;
@@ -34,19 +34,18 @@ import io.apogeemq.broker.replication.HaStatusProcessor;
 import io.apogeemq.broker.replication.Replication;
 import io.apogeemq.broker.replication.StoreChanges;
 import io.apogeemq.broker.topic.TopicProcessor;
-import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.remoting.client.ClientConfig;
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.common.concurrent.Workers;
+import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.ConnectionLimit;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.InFlightLimits;
-import io.apogeemq.remoting.server.ProcessorTable;
-import io.apogeemq.remoting.server.RemotingServer;
+import io.apogeemq.remoting.server.Server;
 import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.remoting.transport.ConnectionOptions;
-import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.dispatch.ArrivalListener;
 import java.time.Duration;
@@ -55,7 +54,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,16 +82,17 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
     private final Deque<Step> steps = new ArrayDeque<>();
 
     private final BrokerConfig config;
-    private final ScheduledThreadPoolExecutor scheduler;
-    private final BoundedExecutor admin;
+    private final Clock clock;
+    private final ScheduledExecutorService scheduler;
+    private final Workers admin;
     private final LongPollTable longPolls;
     private final MessageStore store;
     private final BrokerTables tables;
-    private final Optional<LogEpochs> epochs;
+    private final Optional<Election> election;
     private final Replication replication;
     private final Optional<MasterParts> master;
     private final Optional<SlaveParts> slave;
-    private final RemotingServer server;
+    private final Server server;
     private final NamesrvRegistration registration;
 
     private record Step(String name, AutoCloseable part) {}
@@ -111,41 +111,38 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             Leadership leadership,
             Optional<Election> election,
             StoreChanges storeChanges,
-            EventLoops loops) {
+            Machine machine) {
         this.config = config;
         this.store = store;
-        this.epochs = election.map(Election::epochs);
+        this.election = election;
+        this.clock = machine.clock();
         boolean done = false;
         try {
-            scheduler = newScheduler();
+            scheduler = machine.scheduler("scheduler");
             steps.push(new Step("scheduler", scheduler::shutdownNow));
-            admin = opened("admin", new BoundedExecutor("admin", ADMIN_THREADS, QUEUED_WORK));
-            BoundedExecutor coldRead =
+            admin = opened("admin", machine.workers("admin", ADMIN_THREADS, QUEUED_WORK));
+            Workers coldRead =
                     opened(
                             "cold reads",
-                            new BoundedExecutor("cold-read", COLD_READ_THREADS, QUEUED_WORK));
+                            machine.workers("cold-read", COLD_READ_THREADS, QUEUED_WORK));
             longPolls = new LongPollTable(config.pull());
-            tables = BrokerTables.open(config, store);
+            tables = BrokerTables.open(config, store, clock);
             steps.push(new Step("consume offsets", tables::write));
-            RemotingClient client =
-                    opened(
-                            "client",
-                            new RemotingClient(
-                                    ClientConfig.DEFAULT,
-                                    loops,
-                                    ProcessorTable.NONE,
-                                    ConnectionListener.NONE));
+            Caller client = opened("client", machine.client());
             registration =
                     new NamesrvRegistration(
                             config.identity(),
                             config.registration(),
                             tables.topics(),
                             tables.live(),
-                            loops,
+                            machine,
                             scheduler);
             if (leadership.isElected()) {
                 tables.topics().renewVersion(leadership.epoch());
             }
+            GroupMembers members =
+                    new GroupMembers(
+                            config.identity(), config.registration().nameServers(), client, clock);
             replication =
                     opened(
                             "replication",
@@ -153,13 +150,10 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                                     config.identity(),
                                     config.replication(),
                                     leadership,
+                                    election.map(Election::epochs),
                                     store,
-                                    new GroupMembers(
-                                                    config.identity(),
-                                                    config.registration().nameServers(),
-                                                    client)
-                                            ::slaves,
-                                    Clock.SYSTEM));
+                                    members::slaves,
+                                    machine));
             master =
                     config.isMaster()
                             ? Optional.of(
@@ -170,10 +164,10 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                                                     tables,
                                                     store,
                                                     replication,
-                                                    epochs,
                                                     admin,
                                                     coldRead,
-                                                    scheduler)))
+                                                    scheduler,
+                                                    machine)))
                             : Optional.empty();
             slave =
                     config.isMaster()
@@ -187,8 +181,9 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                                                     store,
                                                     client,
                                                     election,
-                                                    storeChanges)));
-            server = opened("server", newServer(processors(coldRead, client), loops));
+                                                    storeChanges,
+                                                    machine)));
+            server = opened("server", newServer(processors(coldRead, client), machine));
             steps.push(new Step("registration", registration));
             done = true;
         } finally {
@@ -212,21 +207,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
         return part;
     }
 
-    private static ScheduledThreadPoolExecutor newScheduler() {
-        ScheduledThreadPoolExecutor scheduler =
-                new ScheduledThreadPoolExecutor(
-                        1,
-                        task -> {
-                            Thread thread = new Thread(task, "scheduler");
-                            thread.setDaemon(true);
-                            return thread;
-                        });
-        scheduler.setRemoveOnCancelPolicy(true);
-        return scheduler;
-    }
-
-    private BrokerRequests.Processors processors(
-            BoundedExecutor coldRead, RemotingClient routeClient) {
+    private BrokerRequests.Processors processors(Workers coldRead, Caller routeClient) {
         return new BrokerRequests.Processors(
                 new PullProcessor(
                         config.pull(),
@@ -261,7 +242,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                         tables.topics(),
                         store,
                         admin,
-                        Clock.SYSTEM),
+                        clock),
                 new TopicProcessor(
                         tables.topics(),
                         tables.systemTopics(),
@@ -274,6 +255,8 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                         TopicRoutes.ofNameServers(
                                 config.registration().nameServers(), routeClient)),
                 replication,
+                store::hasUnconfirmedTail,
+                () -> election.ifPresent(it -> it.onNotice().run()),
                 administration());
     }
 
@@ -288,10 +271,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                 new BrokerAdmin(
                         tables.live(),
                         new RuntimeTable(
-                                store,
-                                tables.stats(),
-                                master.map(MasterParts::timers),
-                                Clock.SYSTEM)),
+                                store, tables.stats(), master.map(MasterParts::timers), clock)),
                 new GroupAdmin(
                         tables.groups(), tables.offsets(), tables.offsetFile(), tables.stats()),
                 new ConnectionAdmin(tables.consumers(), tables.producers()),
@@ -320,21 +300,19 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                 new RetentionAdmin(store.retention()),
                 new ViewMessageProcessor(store),
                 new QueryMessageProcessor(store),
-                new HaStatusProcessor(
-                        store, replication, slave.map(SlaveParts::follower), Clock.SYSTEM),
-                new EpochProcessor(config.identity(), store, epochs));
+                new HaStatusProcessor(store, replication, slave.map(SlaveParts::follower), clock),
+                new EpochProcessor(config.identity(), store, election.map(Election::epochs)));
     }
 
-    private RemotingServer newServer(BrokerRequests.Processors processors, EventLoops loops) {
+    private Server newServer(BrokerRequests.Processors processors, Machine machine) {
         int port = config.identity().port();
-        return new RemotingServer(
+        return machine.server(
                 new ServerConfig(
                         config.bindAddress(),
                         List.of(port, port - 2),
                         ConnectionLimit.ofThisProcess(),
                         InFlightLimits.DEFAULT,
                         ConnectionOptions.DEFAULT),
-                loops,
                 master.map(
                                 parts ->
                                         BrokerRequests.ofMaster(
@@ -360,7 +338,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
 
     /**
      * Starts serving, and begins to register at the name servers. Waits for none of them: a dead one
-     * must not delay the heartbeats of a new master.
+     * must not delay a new master.
      */
     void start() {
         tables.topics().addListener(longPolls);
@@ -428,14 +406,14 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
         return replication;
     }
 
-    /** Whether this slave has all that its master had when it was last heard. */
-    boolean hasCaughtUp() {
-        return slave.map(parts -> parts.follower().hasCaughtUp()).orElse(true);
+    /** The settings, with the changes that were made at run time. */
+    ConfigValues settings() {
+        return tables.live().values();
     }
 
     /** The master has changed, if this is another one: a slave follows nobody else any more. */
-    void follow(Optional<String> masterAddress) {
-        slave.ifPresent(parts -> parts.follower().followOnly(masterAddress));
+    void follow(Master current) {
+        slave.ifPresent(parts -> parts.follower().followOnly(current));
     }
 
     /** Number of pulls that wait for a message. */
@@ -456,7 +434,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
         }
         while (!steps.isEmpty()) {
             Step step = steps.pop();
-            long begin = System.nanoTime();
+            long begin = clock.nanoTime();
             try {
                 if (step.part() == server) {
                     server.drain(DRAIN_TIMEOUT);
@@ -465,7 +443,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             } catch (Exception e) { // close the other parts anyway
                 log.error("closing failed part={}", step.name(), e);
             }
-            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
+            long millis = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - begin);
             log.info("closed part={} millis={}", step.name(), millis);
         }
     }

@@ -1,6 +1,5 @@
 package io.apogeemq.broker;
 
-import io.apogeemq.broker.config.DelayKeys;
 import io.apogeemq.broker.copy.CopiedSources;
 import io.apogeemq.broker.copy.MessageCopier;
 import io.apogeemq.broker.delay.DelayLevels;
@@ -91,14 +90,7 @@ final class Deliveries implements AutoCloseable {
                         timer,
                         progress.othersCopiedBelow());
         this.timers =
-                new Timers(
-                        store,
-                        DelayKeys.timers(config.values()),
-                        timerStore,
-                        copier,
-                        copied,
-                        clock,
-                        executor);
+                new Timers(store, config.timers(), timerStore, copier, copied, clock, executor);
         this.timersTask = timer.add("timers", timers);
         timers.wakeWith(() -> timersTask.runWithin(0));
         this.redrives =
@@ -120,7 +112,7 @@ final class Deliveries implements AutoCloseable {
 
     private static TimerStore openTimers(BrokerConfig config, MessageStore store) {
         try {
-            return store.openTimers(TopicName.TIMER_WHEEL, DelayKeys.timers(config.values()));
+            return store.openTimers(TopicName.TIMER_WHEEL, config.timers());
         } catch (IOException e) {
             throw new UncheckedIOException(
                     "the timer files of the store can't be opened: " + e.getMessage(), e);

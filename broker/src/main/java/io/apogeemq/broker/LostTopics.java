@@ -1,5 +1,6 @@
 package io.apogeemq.broker;
 
+import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
@@ -20,8 +21,8 @@ final class LostTopics {
 
     private LostTopics() {}
 
-    /** All topics with queues, whether or not they are configured. */
-    static List<TopicConfig> of(MessageStore store) {
+    /** The topics that have queues, but are not configured. */
+    static List<TopicConfig> of(MessageStore store, TopicConfigs configured) {
         List<TopicConfig> topics = new ArrayList<>();
         store.queueCounts()
                 .forEach(
@@ -30,7 +31,7 @@ final class LostTopics {
                                     !TopicName.isSystem(topic)
                                             && !topic.startsWith(LIGHT_QUEUE_PREFIX)
                                             && TopicName.problem(topic).isEmpty();
-                            if (isOrdinary) {
+                            if (isOrdinary && configured.find(topic).isEmpty()) {
                                 topics.add(
                                         TopicConfig.of(
                                                 topic, queues, queues, QueuePermission.READ_WRITE));
@@ -38,7 +39,7 @@ final class LostTopics {
                         });
         for (TopicConfig topic : topics.subList(0, Math.min(MAX_LINES, topics.size()))) {
             log.warn(
-                    "topics.json is lost or outdated: this topic is created again unless it is listed,"
+                    "topics.json is lost or outdated: this topic is created again,"
                             + " with its existing queues and default settings topic={} queues={}",
                     topic.topicName(),
                     topic.readQueueNums());

@@ -4,7 +4,6 @@ import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.delay.RecallProcessor;
 import io.apogeemq.broker.delay.TimerAdmin;
 import io.apogeemq.broker.delay.Timers;
-import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.group.RetryRules;
 import io.apogeemq.broker.redrive.RedriveProcessor;
 import io.apogeemq.broker.replication.MasterTables;
@@ -14,9 +13,8 @@ import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.broker.send.ReplyMessageProcessor;
 import io.apogeemq.broker.send.SendProcessor;
 import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.common.concurrent.Loops;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.store.MessageStore;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -31,7 +29,7 @@ final class MasterParts implements AutoCloseable {
     private final MessageStore store;
     private final Executor admin;
     private final Executor coldRead;
-    private final Optional<LogEpochs> epochs;
+    private final Clock clock;
     private final Replication replication;
     private final AckPolicy ackPolicy;
     private final Deliveries deliveries;
@@ -42,35 +40,24 @@ final class MasterParts implements AutoCloseable {
             BrokerTables tables,
             MessageStore store,
             Replication replication,
-            Optional<LogEpochs> epochs,
             Executor admin,
             Executor coldRead,
-            ScheduledExecutorService scheduler) {
+            ScheduledExecutorService scheduler,
+            Machine machine) {
         this.config = config;
         this.tables = tables;
         this.store = store;
-        this.epochs = epochs;
+        this.clock = machine.clock();
         this.admin = admin;
         this.coldRead = coldRead;
         this.replication = replication;
         this.ackPolicy =
                 new AckPolicy(
-                        config.send(),
-                        store.confirmed(),
-                        replication.replicas(),
-                        scheduler,
-                        Clock.SYSTEM);
+                        config.send(), store.confirmed(), replication.replicas(), scheduler, clock);
         this.deliveries =
                 new Deliveries(
-                        config,
-                        tables,
-                        store,
-                        ackPolicy,
-                        admin,
-                        coldRead,
-                        scheduler,
-                        Clock.SYSTEM,
-                        Loops.threads());
+                        config, tables, store, ackPolicy, admin, coldRead, scheduler, clock,
+                        machine);
     }
 
     BrokerRequests.MasterProcessors processors() {
@@ -89,7 +76,8 @@ final class MasterParts implements AutoCloseable {
                         deliveries.timers()::count,
                         ackPolicy,
                         replication.replicas(),
-                        admin);
+                        admin,
+                        clock);
         return new BrokerRequests.MasterProcessors(
                 send,
                 new SendBackProcessor(
@@ -102,13 +90,13 @@ final class MasterParts implements AutoCloseable {
                         tables.live(),
                         ackPolicy,
                         coldRead,
-                        Clock.SYSTEM),
+                        clock),
                 new RecallProcessor(
                         store,
                         deliveries.timers(),
                         config.identity(),
                         config.send().regionId(),
-                        Clock.SYSTEM),
+                        clock),
                 new ReplyMessageProcessor(
                         config.send(),
                         config.identity(),
@@ -125,8 +113,7 @@ final class MasterParts implements AutoCloseable {
                         tables.groups(),
                         tables.offsets(),
                         tables.offsetFile(),
-                        deliveries::progress,
-                        epochs));
+                        deliveries::progress));
     }
 
     Timers timers() {

@@ -6,8 +6,8 @@ import io.apogeemq.broker.replication.Follower;
 import io.apogeemq.broker.replication.GroupMembers;
 import io.apogeemq.broker.replication.StoreChanges;
 import io.apogeemq.broker.replication.TableCopies;
-import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.store.MessageStore;
 import java.util.Optional;
@@ -20,36 +20,36 @@ import java.util.Optional;
 final class SlaveParts implements AutoCloseable {
     private final Follower follower;
     private final TableCopies tableCopies;
-    private final RemotingClient client;
+    private final Caller client;
 
     /** @param election if a controller elects the master; otherwise name servers know it */
     SlaveParts(
             BrokerConfig config,
             BrokerTables tables,
             MessageStore store,
-            RemotingClient client,
+            Caller client,
             Optional<Election> election,
-            StoreChanges changes) {
+            StoreChanges changes,
+            Machine machine) {
         this.client = client;
+        GroupMembers members =
+                new GroupMembers(
+                        config.identity(),
+                        config.registration().nameServers(),
+                        client,
+                        machine.clock());
         this.follower =
                 new Follower(
                         config.identity(),
                         store,
-                        election.map(Election::master)
-                                .orElseGet(
-                                        () ->
-                                                new GroupMembers(
-                                                        config.identity(),
-                                                        config.registration().nameServers(),
-                                                        client)),
-                        client,
+                        election.map(Election::epochs),
+                        election.map(Election::master).orElse(members::master),
                         changes,
-                        Clock.SYSTEM);
+                        machine);
         this.tableCopies =
                 new TableCopies(
                         store,
                         follower,
-                        client,
                         tables.topics(),
                         tables.groups(),
                         tables.offsets(),
@@ -57,8 +57,8 @@ final class SlaveParts implements AutoCloseable {
                                 store.smallFiles(),
                                 config.configDir().resolve("delayOffset.json"),
                                 DelayOffsetTable::read),
-                        election.map(Election::epochs),
-                        Clock.SYSTEM);
+                        changes,
+                        machine);
     }
 
     Follower follower() {
@@ -72,7 +72,7 @@ final class SlaveParts implements AutoCloseable {
 
     @Override
     public void close() {
-        client.close(); // or a master that is frozen would delay the next one
+        client.close(); // or a name server that is frozen would delay the next role
         follower.close();
         tableCopies.close();
     }

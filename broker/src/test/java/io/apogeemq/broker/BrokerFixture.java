@@ -12,6 +12,7 @@ import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.protocol.offset.GetMaxOffsetRequestHeader;
@@ -127,7 +128,8 @@ public final class BrokerFixture implements AutoCloseable {
 
     private BrokerServer started() {
         BrokerServer server =
-                new BrokerServer(change.apply(config(directory, settings)), loops, files);
+                new BrokerServer(
+                        change.apply(config(directory, settings)), Machine.of(loops), files);
         server.start();
         return server;
     }

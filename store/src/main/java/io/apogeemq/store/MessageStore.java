@@ -450,7 +450,8 @@ public final class MessageStore implements AutoCloseable {
         onWritten.run();
     }
 
-    private void confirm() {
+    /** Confirms what is persisted and within the limit, and completes all who wait for it. */
+    public void confirm() {
         visibility.update();
         if (visibility.confirmedOffset() > dispatched.value()) {
             dispatchThread.wake();
@@ -505,8 +506,27 @@ public final class MessageStore implements AutoCloseable {
      * confirmed stays so.
      */
     public void confirmUpTo(long bound) {
-        visibility.confirmUpTo(bound);
+        limitConfirmed(bound);
         confirm();
+    }
+
+    /** Only sets the limit, so that the caller can hold a lock; {@link #confirm} must follow. */
+    public void limitConfirmed(long bound) {
+        visibility.limit(bound);
+    }
+
+    /**
+     * Puts the whole log into the queues, though the other replicas may lack its end. Call while
+     * nobody appends or sets limits.
+     */
+    public void assumeConfirmed() {
+        visibility.assumeConfirmed();
+        confirm();
+    }
+
+    /** Whether queues may have messages that the next master lacks: until a limit covers them. */
+    public boolean hasUnconfirmedTail() {
+        return visibility.isAssumed();
     }
 
     /**
@@ -784,6 +804,13 @@ public final class MessageStore implements AutoCloseable {
     /** Everything below is on disk. Wait here under SYNC_FLUSH. */
     public OffsetWatermark flushed() {
         return flushed;
+    }
+
+    /** Completes when all that is written now is on disk, without waiting for the flush interval. */
+    public CompletableFuture<Void> flush() {
+        CompletableFuture<Void> done = flushed.reach(commitLog.writtenOffset());
+        flushThread.hurry();
+        return done;
     }
 
     /** Everything below is visible to consumers. */

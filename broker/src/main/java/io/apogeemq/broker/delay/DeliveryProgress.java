@@ -15,7 +15,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -40,6 +39,7 @@ public final class DeliveryProgress implements TimedWork, AutoCloseable {
     /** Limits how much of the log a start reads when nothing is delivered for a long time. */
     private static final long MOST_LOG_BYTES = 64 << 20;
 
+    private static final Duration FIRST_SAVE_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration LAST_FLUSH_TIMEOUT = Duration.ofSeconds(3);
 
     private final JsonTable<DelayOffsetTable> file;
@@ -110,7 +110,7 @@ public final class DeliveryProgress implements TimedWork, AutoCloseable {
         notCountedFrom = othersNotCountedFrom;
         if (loaded.copiedBelow() == DelayOffsetTable.UNKNOWN) {
             // From now on copies name their sources, also for the start after a crash.
-            save(loaded.offsetTable()).handle((done, failure) -> done).join();
+            clock.awaitEnd(save(loaded.offsetTable()), FIRST_SAVE_TIMEOUT);
         }
     }
 
@@ -167,14 +167,14 @@ public final class DeliveryProgress implements TimedWork, AutoCloseable {
     public void close() {
         SortedMap<Integer, Long> last = offsets.get().orElse(saved.offsetTable());
         try {
-            saving.handle((done, failure) -> done)
-                    .thenCompose(
-                            done ->
-                                    last.equals(saved.offsetTable())
-                                            ? CompletableFuture.completedFuture(null)
-                                            : save(last))
-                    .orTimeout(LAST_FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
+            clock.await(
+                    saving.handle((done, failure) -> done)
+                            .thenCompose(
+                                    done ->
+                                            last.equals(saved.offsetTable())
+                                                    ? CompletableFuture.completedFuture(null)
+                                                    : save(last)),
+                    LAST_FLUSH_TIMEOUT);
         } catch (CompletionException e) {
             log.warn("progress of delayed messages not saved, the next start reads more", e);
         }

@@ -147,11 +147,7 @@ public final class Timers implements TimedWork, AutoCloseable {
      * delivers seconds as a whole: if it takes over the store, it would repeat that part.
      */
     public void awaitEndOfSecond() {
-        secondEnd
-                .copy()
-                .orTimeout(SECOND_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .handle((ended, late) -> ended)
-                .join();
+        clock.awaitEnd(secondEnd, SECOND_TIMEOUT);
     }
 
     private void open() throws IOException {
@@ -326,10 +322,9 @@ public final class Timers implements TimedWork, AutoCloseable {
             return; // the next start does
         }
         try {
-            flushing.handle((done, failure) -> done)
-                    .thenCompose(done -> store.flushed().reach(store.offsets().max()))
-                    .orTimeout(LAST_FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
+            clock.await(
+                    flushing.handle((done, failure) -> done).thenCompose(done -> store.flush()),
+                    LAST_FLUSH_TIMEOUT);
             timers.finish(store.flushed().value());
         } catch (CompletionException | IOException e) {
             log.warn("timers are not flushed, the next start reads some of them again", e);

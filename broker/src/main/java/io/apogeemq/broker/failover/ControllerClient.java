@@ -1,6 +1,7 @@
 package io.apogeemq.broker.failover;
 
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -8,12 +9,10 @@ import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * Sends requests to the controller that leads. Any of them tells which one that is.
@@ -23,7 +22,8 @@ import java.util.concurrent.TimeoutException;
 final class ControllerClient {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    private final RemotingClient client;
+    private final Caller client;
+    private final Clock clock;
     private final List<String> controllers;
     private String leader = ""; // empty: not known
 
@@ -48,7 +48,8 @@ final class ControllerClient {
         T read(HeaderFields fields, RemotingCommand response);
     }
 
-    ControllerClient(RemotingClient client, List<String> controllers) {
+    ControllerClient(Caller client, List<String> controllers, Clock clock) {
+        this.clock = clock;
         this.client = client;
         this.controllers = controllers;
     }
@@ -76,44 +77,59 @@ final class ControllerClient {
         }
     }
 
-    private String findLeader() throws IOException {
-        IOException problem = new IOException("no controller is configured");
+    /** Informs the controllers that don't lead, so that the next leader knows it too. */
+    void tellOthers(int code, CommandHeader header) {
         for (String controller : controllers) {
-            try {
-                String found =
-                        call(
-                                controller,
-                                RemotingCommand.request(
-                                        RequestCode.CONTROLLER_GET_METADATA_INFO,
-                                        CommandHeader.EMPTY),
-                                (fields, response) ->
-                                        ControllerMetadataResponseHeader.read(fields)
-                                                .controllerLeaderAddress());
-                if (!found.isEmpty()) {
-                    return found;
-                }
-                problem = new IOException("the controllers have no leader");
-            } catch (IOException e) {
-                problem = e;
+            if (!controller.equals(leader)) {
+                client.oneway(controller, RemotingCommand.request(code, header));
             }
         }
-        throw problem;
+    }
+
+    /** Asks all at once: one that is frozen must not cost a master its lease. */
+    private String findLeader() throws IOException {
+        CompletableFuture<String> found = new CompletableFuture<>();
+        CompletableFuture<?>[] asked =
+                controllers.stream()
+                        .map(controller -> askForLeader(controller, found))
+                        .toArray(CompletableFuture[]::new);
+        clock.awaitEnd(CompletableFuture.anyOf(found, CompletableFuture.allOf(asked)), TIMEOUT);
+        if (!found.isDone()) {
+            throw new IOException(
+                    "none of the controllers " + controllers + " answers and has a leader");
+        }
+        return found.join();
+    }
+
+    private CompletableFuture<Void> askForLeader(
+            String controller, CompletableFuture<String> found) {
+        RemotingCommand request =
+                RemotingCommand.request(
+                        RequestCode.CONTROLLER_GET_METADATA_INFO, CommandHeader.EMPTY);
+        return client.call(controller, request, TIMEOUT)
+                .thenAccept(
+                        response -> {
+                            try {
+                                String address =
+                                        ControllerMetadataResponseHeader.read(response.fields())
+                                                .controllerLeaderAddress();
+                                if (!address.isEmpty()) {
+                                    found.complete(address);
+                                }
+                            } finally {
+                                response.release();
+                            }
+                        });
     }
 
     private <T> T call(String address, RemotingCommand request, Reader<T> reader)
             throws IOException {
         RemotingCommand response;
         try {
-            response =
-                    client.call(address, request, TIMEOUT)
-                            .get(2 * TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            Throwable cause = e.getCause() == null ? e : e.getCause();
+            response = clock.await(client.call(address, request, TIMEOUT), TIMEOUT.multipliedBy(2));
+        } catch (CompletionException e) {
             throw new IOException(
-                    "no answer from controller '" + address + "': " + cause.getMessage(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted");
+                    "no answer from controller '" + address + "': " + e.getCause().getMessage(), e);
         }
         try {
             boolean isAnswer =

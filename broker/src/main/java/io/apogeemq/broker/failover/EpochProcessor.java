@@ -8,9 +8,6 @@ import io.apogeemq.remoting.protocol.replica.BrokerEpochs;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.store.MessageStore;
-import io.apogeemq.store.replica.EpochFile.Epoch;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -41,23 +38,7 @@ public final class EpochProcessor implements RequestProcessor {
                             + " enableControllerMode");
             return;
         }
-        List<BrokerEpochs.Epoch> listed = new ArrayList<>();
-        List<Epoch> all = epochs.get().all();
-        for (int i = 0; i < all.size(); i++) {
-            boolean isLast = i == all.size() - 1;
-            listed.add(
-                    new BrokerEpochs.Epoch(
-                            all.get(i).number(),
-                            all.get(i).startOffset(),
-                            isLast ? BrokerEpochs.OPEN : all.get(i + 1).startOffset()));
-        }
-        BrokerEpochs body =
-                new BrokerEpochs(
-                        identity.clusterName(),
-                        identity.brokerName(),
-                        identity.brokerId(),
-                        store.offsets().max(),
-                        listed);
+        BrokerEpochs body = epochs.get().describe(identity, store.offsets().max());
         reply.send(
                 RemotingCommand.response(
                         ResponseCode.SUCCESS, null, CommandHeader.EMPTY, body.toJson()));

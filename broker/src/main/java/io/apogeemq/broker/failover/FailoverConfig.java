@@ -32,4 +32,9 @@ public record FailoverConfig(
     public FailoverConfig {
         controllers = List.copyOf(controllers);
     }
+
+    /** A little less than the silence limit, since the controller's clock may run faster. */
+    long leaseNanos() {
+        return silenceLimit.toNanos() / 10 * 9;
+    }
 }

@@ -11,10 +11,12 @@ import java.util.function.BooleanSupplier;
  *     waiting for them
  * @param isCurrent whether the controller has named this master recently: needed to acknowledge
  *     messages that no other member has
+ * @param onChange to be called when a slave joins or leaves
  */
-public record Leadership(int epoch, Set<Long> others, BooleanSupplier isCurrent) {
+public record Leadership(
+        int epoch, Set<Long> others, BooleanSupplier isCurrent, Runnable onChange) {
     /** The configuration makes this broker the master. */
-    public static final Leadership CONFIGURED = new Leadership(0, Set.of(), () -> true);
+    public static final Leadership CONFIGURED = new Leadership(0, Set.of(), () -> true, () -> {});
 
     public Leadership {
         others = Set.copyOf(others);

@@ -1,20 +1,24 @@
 package io.apogeemq.broker.failover;
 
+import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.common.io.DurableFiles;
+import io.apogeemq.remoting.protocol.replica.BrokerEpochs;
 import io.apogeemq.store.replica.EpochFile;
 import io.apogeemq.store.replica.EpochFile.Epoch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Which master has written which part of the log. Elections prefer the log with the latest epoch.
  *
- * <p>Threads: safe for any thread.
+ * <p>Threads: one at a time changes them; any reads, without waiting for the disk.
  */
 public final class LogEpochs {
-    private final EpochFile file; // guarded by this
+    private final EpochFile file;
+    private volatile List<Epoch> epochs;
 
     /** Reads the file in the directory of the store. */
     public LogEpochs(DurableFiles files, Path storeDir) {
@@ -23,59 +27,47 @@ public final class LogEpochs {
         } catch (IOException e) {
             throw new UncheckedIOException("the epochs of the log can't be read", e);
         }
+        this.epochs = file.epochs();
     }
 
     /** This broker leads from an offset on; everything below must be on disk. */
-    public synchronized void begin(int epoch, long logEnd) {
-        change(all(), new Epoch(epoch, logEnd));
+    public void begin(int epoch, long logEnd) throws IOException {
+        file.add(new Epoch(epoch, logEnd));
+        epochs = file.epochs();
     }
 
-    /** Takes over the epochs of the master that this broker follows. */
-    public synchronized void copy(List<Epoch> ofMaster) {
-        List<Epoch> own = all();
-        if (!ofMaster.equals(own)) {
-            int equal = 0;
-            while (equal < Math.min(own.size(), ofMaster.size())
-                    && own.get(equal).equals(ofMaster.get(equal))) {
-                equal++;
-            }
-            try {
-                if (equal < own.size()) {
-                    file.truncate(own.get(equal).startOffset());
-                }
-                for (Epoch epoch : ofMaster.subList(equal, ofMaster.size())) {
-                    file.add(epoch); // each is forced to disk
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException("the epochs of the log can't be written", e);
-            }
+    /** Takes over the epochs of a master whose log begins with all of this one. */
+    public void copy(BrokerEpochs ofMaster) throws IOException {
+        List<Epoch> copied =
+                ofMaster.epochs().stream()
+                        .map(it -> new Epoch(it.number(), it.startOffset()))
+                        .toList();
+        if (!copied.equals(epochs)) {
+            file.replace(copied);
+            epochs = copied;
         }
-    }
-
-    private void change(List<Epoch> before, Epoch next) {
-        try {
-            boolean isKnown = before.contains(next);
-            if (!isKnown) {
-                file.truncate(next.startOffset());
-                file.add(next);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("the epochs of the log can't be written", e);
-        }
-    }
-
-    public synchronized List<Epoch> all() {
-        return file.epochs();
     }
 
     /** The epoch that a log with this end has reached; 0 if there is none. */
-    public synchronized int at(long logEnd) {
+    public int at(long logEnd) {
         int reached = 0;
-        for (Epoch epoch : all()) {
+        for (Epoch epoch : epochs) {
             if (epoch.startOffset() <= logEnd) {
                 reached = epoch.number();
             }
         }
         return reached;
+    }
+
+    /** The epochs in the form of the protocol. */
+    public BrokerEpochs describe(BrokerIdentity broker, long logEnd) {
+        List<Epoch> all = epochs;
+        List<BrokerEpochs.Epoch> listed = new ArrayList<>();
+        for (int i = 0; i < all.size(); i++) {
+            long end = i == all.size() - 1 ? BrokerEpochs.OPEN : all.get(i + 1).startOffset();
+            listed.add(new BrokerEpochs.Epoch(all.get(i).number(), all.get(i).startOffset(), end));
+        }
+        return new BrokerEpochs(
+                broker.clusterName(), broker.brokerName(), broker.brokerId(), logEnd, listed);
     }
 }

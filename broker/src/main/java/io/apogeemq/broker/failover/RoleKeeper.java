@@ -2,26 +2,23 @@ package io.apogeemq.broker.failover;
 
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.common.concurrent.LoopThread;
+import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.io.DurableFiles;
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.HeaderFields;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.AlterSyncStateSetRequestHeader;
-import io.apogeemq.remoting.protocol.controller.ApplyBrokerIdRequestHeader;
-import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.GetReplicaInfoRequestHeader;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
-import io.apogeemq.remoting.protocol.controller.NextBrokerIdResponseHeader;
-import io.apogeemq.remoting.protocol.controller.RegisterToControllerRequestHeader;
 import io.apogeemq.remoting.protocol.controller.SyncStateSet;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,23 +37,20 @@ import org.slf4j.LoggerFactory;
  *   nobody                       ask for an election
  * </pre>
  *
- * <p>Threads: owns {@code role}, which waits for the controller and for changes of the role.
+ * <p>Threads: owns {@code heartbeat}, which waits for the controller, but not for changes of the role.
  */
 public final class RoleKeeper implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RoleKeeper.class);
-
-    /** A controller that did not answer a change in time may still make it. */
-    private static final Duration UNDECIDED = Duration.ofSeconds(10);
-
-    private static final long NO_ID = -1;
+    private static final long NOT_REGISTERED = -1;
+    private static final int UNKNOWN_EPOCH = -1;
     private static final byte[] NO_BODY = {};
 
-    /** The broker whose role this is. */
+    /** The broker whose role this is. No method waits. */
     public interface Broker {
-        /** Makes it the master, or confirms that it is. */
+        /** Begins to make it the master. */
         void lead(Leadership leadership);
 
-        /** Makes it a slave with this id, or confirms that it is one. */
+        /** Begins to make it a slave of {@link #master}, or confirms that it is one. */
         void follow(long brokerId);
 
         /** End of its log. */
@@ -71,37 +65,42 @@ public final class RoleKeeper implements AutoCloseable {
         /** Whether it can lead. */
         Condition condition();
 
-        /** Ids of the slaves that keep up with this master. */
-        Set<Long> slavesInSync();
+        /** Its slaves, once it is the master of this epoch. */
+        Optional<Slaves> slaves(int epoch);
+    }
 
-        /**
-         * A master waits for these slaves, whether they are connected or not.
-         *
-         * @param inSync those of them that the controller counts as in sync
-         */
-        void hold(Set<Long> slaves, Set<Long> inSync);
+    /** What the controller has decided. */
+    private record Decision(MasterHeader master, SyncStateSet inSync) {
+        static Optional<Decision> read(HeaderFields fields, RemotingCommand response) {
+            MasterHeader master = MasterHeader.read(fields);
+            return master.masterBrokerId() == MasterHeader.NO_VALUE || !response.body().isReadable()
+                    ? Optional.empty()
+                    : Optional.of(
+                            new Decision(master, SyncStateSet.fromJson(response.bodyBytes())));
+        }
     }
 
     private final BrokerIdentity identity;
     private final FailoverConfig config;
     private final Broker broker;
+    private final Caller client;
     private final ControllerClient controller;
-    private final IdentityFile identityFile;
+    private final Membership membership;
     private final Clock clock;
-    private final LoopThread thread;
+    private final Loop thread;
+    private volatile boolean isWoken = true;
+    private volatile boolean isClosing;
 
-    private volatile Optional<String> master = Optional.empty(); // address, unless it is this one
+    // written by: heartbeat
+    private volatile Optional<Master> master = Optional.empty();
+    private volatile int leadingEpoch; // 0: a slave
     private volatile long leaseFromNanos; // when the last heartbeat was sent that named this master
-    private volatile boolean hasLease;
-    private volatile boolean hasRole;
 
-    // confined to the role thread
-    private long id = NO_ID;
-    private boolean isRegistered;
-    private int leadingEpoch; // 0: a slave
-    private SyncStateSet inSync = new SyncStateSet(List.of(), 0); // as the controller knows it
-    private Set<Long> undecided = Set.of(); // members of changes without an answer
-    private long undecidedNanos; // when the last of them was asked for
+    // confined to heartbeat
+    private long id = NOT_REGISTERED;
+    private long dueNanos;
+    private int undecidedAt =
+            UNKNOWN_EPOCH; // epoch of an in-sync set that a request may still change
     private String lastProblem = "";
 
     public RoleKeeper(
@@ -109,17 +108,22 @@ public final class RoleKeeper implements AutoCloseable {
             FailoverConfig config,
             Broker broker,
             DurableFiles files,
-            RemotingClient client,
-            Clock clock) {
+            Machine machine) {
         this.identity = identity;
         this.config = config;
         this.broker = broker;
-        this.controller = new ControllerClient(client, config.controllers());
-        this.identityFile = new IdentityFile(files, config.identityFile(), identity);
-        this.clock = clock;
+        this.clock = machine.clock();
+        this.client = machine.client();
+        this.controller = new ControllerClient(client, config.controllers(), clock);
+        this.membership =
+                new Membership(
+                        identity,
+                        new IdentityFile(files, config.identityFile(), identity),
+                        controller,
+                        clock);
         this.thread =
-                new LoopThread(
-                        "role",
+                machine.loop(
+                        "heartbeat",
                         this::turn,
                         e -> log.error("this broker no longer changes its role, restart it", e));
     }
@@ -128,233 +132,185 @@ public final class RoleKeeper implements AutoCloseable {
         thread.start();
     }
 
-    /** Makes it look for changes of the in-sync set now. */
+    /** Sends the next heartbeat now. */
     public void wake() {
+        isWoken = true;
         thread.wake();
     }
 
-    /** Address of the current master; empty if there is none, or if it is this broker. */
-    public Optional<String> master() {
+    /** The current master; empty if there is none, or if it is this broker. */
+    public Optional<Master> master() {
         return master;
     }
 
-    /** Whether the controller has given this broker a role yet. */
-    public boolean hasRole() {
-        return hasRole;
-    }
-
     private long turn() {
-        long begin = clock.nanoTime();
+        long now = clock.nanoTime();
+        if (!isWoken && dueNanos - now > 0) {
+            return dueNanos - now;
+        }
+        isWoken = false;
+        dueNanos = now + FailoverConfig.HEARTBEAT.toNanos();
         try {
-            if (id == NO_ID) {
-                id = obtainId();
-            }
-            if (!isRegistered) {
-                register();
+            if (id == NOT_REGISTERED) {
+                id = membership.register();
             }
             heartbeat();
             lastProblem = "";
         } catch (ControllerClient.Refused e) {
-            isRegistered &= e.code() != ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED;
+            if (e.code() == ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED) {
+                id = NOT_REGISTERED;
+            }
             problem(e);
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) { // another process may answer anything
             problem(e);
         }
-        long passed = clock.nanoTime() - begin;
-        return Math.max(1, FailoverConfig.HEARTBEAT.toNanos() - passed);
+        return 0;
     }
 
-    private void problem(IOException e) {
+    private void problem(Exception e) {
         String text = String.valueOf(e.getMessage());
-        if (!text.equals(lastProblem)) {
+        if (!text.equals(lastProblem) && !isClosing) {
             lastProblem = text;
             log.warn("no decision from the controller, trying again why={}", text);
         }
     }
 
-    // ---- identity
-
-    private long obtainId() throws IOException {
-        Optional<Long> known = identityFile.id();
-        if (known.isPresent()) {
-            return known.get();
-        }
-        Optional<IdentityFile.Application> before = identityFile.application();
-        if (before.isPresent()) {
-            try {
-                return apply(before.get());
-            } catch (ControllerClient.Refused e) {
-                log.info("the id of an earlier application is taken, applying for the next one");
-            }
-        }
-        long next =
-                controller.call(
-                        RequestCode.CONTROLLER_GET_NEXT_BROKER_ID,
-                        new BrokerNameHeader(identity.clusterName(), identity.brokerName()),
-                        NO_BODY,
-                        (fields, response) ->
-                                NextBrokerIdResponseHeader.read(fields).nextBrokerId());
-        IdentityFile.Application application =
-                new IdentityFile.Application(next, identity.address() + ";" + clock.millis());
-        identityFile.apply(application);
-        return apply(application);
-    }
-
-    private long apply(IdentityFile.Application application) throws IOException {
-        controller.call(
-                RequestCode.CONTROLLER_APPLY_BROKER_ID,
-                new ApplyBrokerIdRequestHeader(
-                        identity.clusterName(),
-                        identity.brokerName(),
-                        application.id(),
-                        application.checkCode()),
-                NO_BODY,
-                (fields, response) -> true);
-        identityFile.accept(application.id());
-        log.info(
-                "this broker has a new id broker={} id={}",
-                identity.brokerName(),
-                application.id());
-        return application.id();
-    }
-
-    private void register() throws IOException {
-        controller.call(
-                RequestCode.CONTROLLER_REGISTER_BROKER,
-                new RegisterToControllerRequestHeader(
-                        identity.clusterName(), identity.brokerName(), id, identity.address()),
-                NO_BODY,
-                (fields, response) -> true);
-        isRegistered = true;
-    }
-
-    // ---- role
-
     private void heartbeat() throws IOException {
         long sent = clock.nanoTime();
-        MasterHeader now =
-                controller.call(
-                        RequestCode.BROKER_HEARTBEAT,
-                        new ControllerHeartbeatRequestHeader(
-                                new BrokerHeartbeatRequestHeader(
-                                        identity.clusterName(),
-                                        identity.address(),
-                                        identity.brokerName(),
-                                        id,
-                                        broker.epoch(),
-                                        broker.logEnd(),
-                                        broker.confirmedOffset(),
-                                        config.silenceLimit().toMillis(),
-                                        config.priority()),
-                                broker.condition(),
-                                true),
-                        NO_BODY,
-                        (fields, response) -> MasterHeader.read(fields));
-        if (now.masterBrokerId() == MasterHeader.NO_VALUE) {
-            now = elect();
-        }
-        if (now.masterBrokerId() == id) {
-            lead(now, sent);
+        ControllerHeartbeatRequestHeader header =
+                new ControllerHeartbeatRequestHeader(
+                        new BrokerHeartbeatRequestHeader(
+                                identity.clusterName(),
+                                identity.address(),
+                                identity.brokerName(),
+                                id,
+                                broker.epoch(),
+                                broker.logEnd(),
+                                broker.confirmedOffset(),
+                                config.silenceLimit().toMillis(),
+                                config.priority()),
+                        broker.condition(),
+                        true);
+        controller.tellOthers(RequestCode.BROKER_HEARTBEAT, header);
+        Optional<Decision> answered =
+                controller.call(RequestCode.BROKER_HEARTBEAT, header, NO_BODY, Decision::read);
+        Decision now = answered.isPresent() ? answered.get() : elect();
+        requireOurs(now.master());
+        if (now.master().masterBrokerId() == id) {
+            leaseFromNanos = sent;
+            lead(now.master().masterEpoch(), now.inSync());
         } else {
-            follow(now);
+            leadingEpoch = 0;
+            master =
+                    Optional.of(
+                            new Master(now.master().masterAddress(), now.master().masterEpoch()));
+            broker.follow(id);
         }
     }
 
-    private MasterHeader elect() throws IOException {
-        return controller.call(
+    private Decision elect() throws IOException {
+        controller.call(
                 RequestCode.CONTROLLER_ELECT_MASTER,
                 new ElectMasterRequestHeader(
                         identity.clusterName(), identity.brokerName(), id, false),
                 NO_BODY,
-                (fields, response) -> MasterHeader.read(fields));
+                (fields, response) -> true);
+        return controller
+                .call(
+                        RequestCode.CONTROLLER_GET_REPLICA_INFO,
+                        new GetReplicaInfoRequestHeader(identity.brokerName()),
+                        NO_BODY,
+                        Decision::read)
+                .orElseThrow(() -> new IOException("no master is elected"));
     }
 
-    private void lead(MasterHeader now, long heartbeatSent) throws IOException {
-        if (now.syncStateSetEpoch() != inSync.syncStateSetEpoch()
-                || now.masterEpoch() != leadingEpoch) {
-            inSync = readInSyncSet();
-            undecided = Set.of(); // the controller refuses changes of the old set
+    /** A controller that has lost its data may have begun again with other brokers. */
+    private void requireOurs(MasterHeader named) throws IOException {
+        if (named.masterBrokerId() == id && !named.masterAddress().equals(identity.address())) {
+            throw new IOException(
+                    "broker '" + named.masterAddress() + "' has the id '" + id + "' of this one");
         }
-        leaseFromNanos = heartbeatSent;
-        hasLease = true;
-        master = Optional.empty();
-        if (now.masterEpoch() != leadingEpoch) {
-            broker.lead(
-                    new Leadership(
-                            now.masterEpoch(), others(inSync.syncStateSet()), this::isLeaseValid));
-            leadingEpoch = now.masterEpoch();
+        if (named.masterEpoch() < broker.epoch()) {
+            throw new IOException(
+                    "its master has epoch '"
+                            + named.masterEpoch()
+                            + "', but this broker's log has reached '"
+                            + broker.epoch()
+                            + "': choose a master with electMaster");
         }
-        hasRole = true;
-        updateInSyncSet();
     }
 
-    private SyncStateSet readInSyncSet() throws IOException {
-        return controller.call(
-                RequestCode.CONTROLLER_GET_REPLICA_INFO,
-                new GetReplicaInfoRequestHeader(identity.brokerName()),
-                NO_BODY,
-                (fields, response) -> SyncStateSet.fromJson(response.bodyBytes()));
+    private void lead(int epoch, SyncStateSet inSync) throws IOException {
+        if (epoch != leadingEpoch) {
+            leadingEpoch = epoch;
+            master = Optional.empty();
+            broker.lead(new Leadership(epoch, others(inSync), () -> hasLease(epoch), this::wake));
+        }
+        Optional<Slaves> slaves = broker.slaves(epoch);
+        if (slaves.isPresent()) {
+            updateInSyncSet(slaves.get(), inSync);
+        }
     }
 
-    /** Waits for joining members before the controller knows them, and for leaving ones until it does. */
-    private void updateInSyncSet() throws IOException {
-        Set<Long> wanted = new TreeSet<>(broker.slavesInSync());
-        wanted.add(id);
-        Set<Long> granted = new TreeSet<>(inSync.syncStateSet());
-        if (clock.nanoTime() - undecidedNanos > UNDECIDED.toNanos()) {
-            undecided = Set.of();
+    /**
+     * The master waits for joining members before the controller knows them, and for leaving ones
+     * until it does. A request that failed may still be granted, until the set has a new epoch.
+     */
+    private void updateInSyncSet(Slaves slaves, SyncStateSet present) throws IOException {
+        boolean isDecided = undecidedAt != present.syncStateSetEpoch();
+        if (isDecided) {
+            slaves.grant(others(present));
         }
-        Set<Long> all = new HashSet<>(wanted);
-        all.addAll(granted);
-        all.addAll(undecided);
-        broker.hold(others(all), others(granted));
-        if (wanted.equals(granted)) {
+        Set<Long> wanted = slaves.propose();
+        if (isDecided && wanted.equals(others(present))) {
             return;
         }
-        undecided = Set.copyOf(all);
-        undecidedNanos = clock.nanoTime();
+        undecidedAt = present.syncStateSetEpoch();
+        SyncStateSet granted;
         try {
-            inSync = askFor(wanted);
+            granted = askFor(wanted, present);
         } catch (ControllerClient.Refused e) {
-            undecided = Set.of(); // decided: nothing has changed
-            throw e;
+            if (e.code() != ResponseCode.CONTROLLER_BROKER_NOT_ALIVE
+                    && e.code() != ResponseCode.CONTROLLER_INVALID_REPLICAS) {
+                throw e;
+            }
+            // A slave that the controller does not take must not keep a lost one in the set.
+            Set<Long> staying = others(present);
+            if (!staying.retainAll(wanted) && isDecided) {
+                undecidedAt = UNKNOWN_EPOCH;
+                throw e;
+            }
+            granted = askFor(staying, present);
         }
-        undecided = Set.of();
-        log.info("in-sync set changed members={}", inSync.syncStateSet());
-        broker.hold(others(inSync.syncStateSet()), others(inSync.syncStateSet()));
+        log.info("in-sync set changed members={}", granted.syncStateSet());
+        slaves.grant(others(granted));
     }
 
-    private SyncStateSet askFor(Set<Long> wanted) throws IOException {
+    private SyncStateSet askFor(Set<Long> slaves, SyncStateSet present) throws IOException {
+        Set<Long> members = new TreeSet<>(slaves);
+        members.add(id);
         return controller.call(
                 RequestCode.CONTROLLER_ALTER_SYNC_STATE_SET,
                 new AlterSyncStateSetRequestHeader(identity.brokerName(), id, leadingEpoch),
-                new SyncStateSet(List.copyOf(wanted), inSync.syncStateSetEpoch()).toJson(),
+                new SyncStateSet(List.copyOf(members), present.syncStateSetEpoch()).toJson(),
                 (fields, response) -> SyncStateSet.fromJson(response.bodyBytes()));
     }
 
-    private Set<Long> others(Iterable<Long> members) {
-        Set<Long> others = new TreeSet<>();
-        members.forEach(others::add);
+    private Set<Long> others(SyncStateSet members) {
+        Set<Long> others = new TreeSet<>(members.syncStateSet());
         others.remove(id);
         return others;
     }
 
-    private void follow(MasterHeader now) {
-        hasLease = false;
-        leadingEpoch = 0;
-        master =
-                now.masterAddress().isEmpty() ? Optional.empty() : Optional.of(now.masterAddress());
-        broker.follow(id);
-        hasRole = true;
-    }
-
     /** Whether the controller can't have elected another master yet. Hot. */
-    private boolean isLeaseValid() {
-        return hasLease && clock.nanoTime() - leaseFromNanos < config.silenceLimit().toNanos();
+    private boolean hasLease(int epoch) {
+        return leadingEpoch == epoch && clock.nanoTime() - leaseFromNanos < config.leaseNanos();
     }
 
     @Override
     public void close() {
+        isClosing = true;
+        client.close();
         thread.close();
     }
 }

@@ -1,6 +1,6 @@
 /**
  * The role of a broker whose master is elected by a controller.
  *
- * <p>Door: {@code RoleKeeper}, which runs on the thread {@code role}.
+ * <p>Door: {@code RoleKeeper}, which runs on the thread {@code heartbeat}.
  */
 package io.apogeemq.broker.failover;

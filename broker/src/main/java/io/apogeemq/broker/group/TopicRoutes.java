@@ -1,7 +1,7 @@
 package io.apogeemq.broker.group;
 
 import io.apogeemq.common.error.MqException;
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -19,12 +19,12 @@ public interface TopicRoutes {
     CompletableFuture<Optional<TopicRouteData>> find(String topic);
 
     /** Uses the first name server that responds. */
-    static TopicRoutes ofNameServers(List<String> addresses, RemotingClient client) {
+    static TopicRoutes ofNameServers(List<String> addresses, Caller client) {
         return topic -> ask(List.copyOf(addresses), 0, client, topic);
     }
 
     private static CompletableFuture<Optional<TopicRouteData>> ask(
-            List<String> addresses, int index, RemotingClient client, String topic) {
+            List<String> addresses, int index, Caller client, String topic) {
         if (index == addresses.size()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }

@@ -28,6 +28,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,7 @@ import org.slf4j.LoggerFactory;
 public final class PullProcessor implements RequestProcessor, LongPollTable.Continuation {
     private static final Logger log = LoggerFactory.getLogger(PullProcessor.class);
 
+    private static final long PUT_OFF_MILLIS = 100;
     private static final int PAGE_BYTES = 4096;
 
     private final PullConfig config;
@@ -56,6 +58,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     private final Executor coldRead;
     private final GroupConfigs groups;
     private final BooleanSupplier slavesRead;
+    private final boolean isSlave;
 
     public record Tables(
             TopicConfigs topics,
@@ -88,6 +91,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         this.coldRead = coldRead;
         this.groups = tables.groups();
         this.slavesRead = slavesRead;
+        this.isSlave = identity.brokerId() != PullReply.MASTER;
         this.checks =
                 new PullChecks(
                         identity,
@@ -110,12 +114,39 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
             reply.send(PullReply.refused(e));
             return;
         }
+        if (isEarly(header)) {
+            putOff(pull);
+            return;
+        }
         if (PullSysFlag.has(header.sysFlag(), PullSysFlag.COMMIT_OFFSET)) {
             commit(header, reply.connection());
         }
         if (!isRedirected(pull)) {
             read(pull, true);
         }
+    }
+
+    /** Whether replication has yet to confirm the messages, or to bring them to this slave. */
+    private boolean isEarly(PullMessageRequestHeader header) {
+        return store.hasUnconfirmedTail()
+                || isSlave
+                        && header.queueOffset() > store.maxOffset(header.topic(), header.queueId());
+    }
+
+    /** Answers that there is nothing new; after a pause, since clients ask again at once. */
+    private void putOff(Pull pull) {
+        ReadRequest read = pull.read();
+        long offset = read.queueOffset();
+        ReadResult nothing =
+                new ReadResult.NothingYet(
+                        Math.min(offset, store.minOffset(read.topic(), read.queueId())), offset);
+        pull.reply()
+                .connection()
+                .ioThread()
+                .schedule(
+                        () -> pull.reply().send(PullReply.nothing(pull, nothing)),
+                        PUT_OFF_MILLIS,
+                        TimeUnit.MILLISECONDS);
     }
 
     private void commit(PullMessageRequestHeader header, Connection connection) {

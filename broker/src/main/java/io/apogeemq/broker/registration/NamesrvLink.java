@@ -2,7 +2,7 @@ package io.apogeemq.broker.registration;
 
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -54,7 +54,7 @@ final class NamesrvLink {
     private final BrokerIdentity identity;
     private final RegistrationConfig config;
     private final RegistrationBody body;
-    private final RemotingClient client;
+    private final Caller client;
     private final ScheduledExecutorService scheduler;
 
     private final NavigableSet<String> changedTopics = new TreeSet<>(); // not sent yet
@@ -75,7 +75,7 @@ final class NamesrvLink {
             BrokerIdentity identity,
             RegistrationConfig config,
             RegistrationBody body,
-            RemotingClient client,
+            Caller client,
             ScheduledExecutorService scheduler) {
         this.address = address;
         this.identity = identity;

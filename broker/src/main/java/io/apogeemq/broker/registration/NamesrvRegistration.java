@@ -4,25 +4,22 @@ import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.topic.TopicChangeListener;
 import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.remoting.client.ClientConfig;
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.register.UnregisterBrokerRequestHeader;
 import io.apogeemq.remoting.server.ConnectionListener;
-import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.transport.Connection;
-import io.apogeemq.remoting.transport.EventLoops;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +39,8 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
     private final BrokerIdentity identity;
     private final TopicConfigs topics;
     private final ScheduledExecutorService scheduler;
-    private final RemotingClient client;
+    private final Caller client;
+    private final Clock clock;
     private final List<NamesrvLink> links = new ArrayList<>();
 
     /**
@@ -53,14 +51,13 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
             RegistrationConfig config,
             TopicConfigs topics,
             LiveConfig live,
-            EventLoops loops,
+            Machine machine,
             ScheduledExecutorService scheduler) {
         this.identity = identity;
         this.topics = topics;
         this.scheduler = scheduler;
-        this.client =
-                new RemotingClient(
-                        ClientConfig.DEFAULT, loops, ProcessorTable.NONE, new LostConnections());
+        this.client = machine.client(new LostConnections());
+        this.clock = machine.clock();
         RegistrationBody body = new RegistrationBody(identity.brokerName(), topics, live);
         for (String nameServer : config.nameServers()) {
             links.add(new NamesrvLink(nameServer, identity, config, body, client, scheduler));
@@ -86,7 +83,7 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
 
     /** Waits like {@link #changesRegistered}. */
     public void awaitRegistered() {
-        await(changesRegistered(), REGISTER_TIMEOUT);
+        clock.awaitEnd(changesRegistered(), REGISTER_TIMEOUT);
     }
 
     @Override
@@ -144,7 +141,9 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
             link.stop();
             left.add(unregister(link.address()));
         }
-        await(CompletableFuture.allOf(left.toArray(CompletableFuture[]::new)), UNREGISTER_TIMEOUT);
+        clock.awaitEnd(
+                CompletableFuture.allOf(left.toArray(CompletableFuture[]::new)),
+                UNREGISTER_TIMEOUT);
         client.close();
     }
 
@@ -165,16 +164,6 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
                             }
                             return null; // a name server that is down will expire this broker
                         });
-    }
-
-    private static void await(CompletableFuture<Void> work, Duration timeout) {
-        try {
-            work.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException | ExecutionException e) {
-            log.debug("not all name servers responded in time");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** Number of name servers that know this broker, as far as it can tell. */

@@ -1,15 +1,13 @@
 package io.apogeemq.broker.replication;
 
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.CompletionException;
 
 /**
  * Calls another broker and waits for the response.
@@ -17,10 +15,12 @@ import java.util.concurrent.TimeoutException;
  * <p>Threads: any that may wait for the network.
  */
 final class BrokerCalls {
-    private final RemotingClient client;
+    private final Caller client;
     private final Duration timeout;
+    private final Clock clock;
 
-    BrokerCalls(RemotingClient client, Duration timeout) {
+    BrokerCalls(Caller client, Duration timeout, Clock clock) {
+        this.clock = clock;
         this.client = client;
         this.timeout = timeout;
     }
@@ -28,14 +28,10 @@ final class BrokerCalls {
     /** The response, whatever its code; to be released. */
     RemotingCommand call(String address, RemotingCommand request) throws IOException {
         try {
-            return client.call(address, request, timeout)
-                    .get(2 * timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw new IOException("no answer from broker '" + address + "': " + cause, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted");
+            return clock.await(client.call(address, request, timeout), timeout.multipliedBy(2));
+        } catch (CompletionException e) {
+            throw new IOException(
+                    "no answer from broker '" + address + "': " + e.getCause().getMessage(), e);
         }
     }
 

@@ -1,77 +1,99 @@
 package io.apogeemq.broker.replication;
 
 import io.apogeemq.broker.config.BrokerIdentity;
+import io.apogeemq.broker.failover.Master;
 import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.store.MessageStore;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the end of the log from the slaves, for a master that has lost it in a power cut. Otherwise
- * new messages would take the place of acknowledged ones that only the slaves still have.
+ * Fetches the end of the log from the slaves, for a master that has lost it: in a power cut, or because
+ * its store is an older copy. Otherwise the slaves would delete messages that only they still have.
  *
  * <p>Threads: confined to one, which waits for the network.
  */
 public final class CatchUp {
     private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
+    private static final Duration RETRY = Duration.ofMillis(200);
 
     private final BrokerIdentity identity;
     private final MessageStore store;
-    private final RemotingClient client;
-    private final Clock clock;
+    private final Machine machine;
 
-    public CatchUp(
-            BrokerIdentity identity, MessageStore store, RemotingClient client, Clock clock) {
+    public CatchUp(BrokerIdentity identity, MessageStore store, Machine machine) {
         this.identity = identity;
         this.store = store;
-        this.client = client;
-        this.clock = clock;
+        this.machine = machine;
     }
 
     /**
      * Fetches what the slaves have more than this broker. The store must not accept messages yet.
      *
-     * @param slaves addresses for clients
+     * @param patience how long to wait for slaves: after a power cut they may start later
      */
-    public void run(List<String> slaves) {
-        for (String slave : slaves) {
-            long before = store.offsets().max();
-            try (MasterLink link = new MasterLink(identity, store, client, clock)) {
-                if (link.compare(slave) instanceof LogComparison.Result.Follow equal) {
-                    LogReceiver receiver = link.connect(equal);
-                    closeWhenSilent(link, receiver);
-                    while (store.offsets().max() < equal.logEnd()) {
-                        receiver.receive();
-                    }
-                }
-            } catch (IOException | RuntimeException e) { // it may answer anything
-                log.warn("a slave can't be asked for the end of the log slave={}", slave, e);
+    public void run(GroupMembers members, Duration patience) {
+        Clock clock = machine.clock();
+        long deadline = clock.nanoTime() + patience.toNanos();
+        long before = store.offsets().max();
+        Optional<String> problem = fetch(members.slaves());
+        if (problem.isPresent() && !patience.isZero()) {
+            log.warn(
+                    "the end of the log may be lost, waiting for slaves seconds={} why={}",
+                    patience.toSeconds(),
+                    problem.get());
+            while (problem.isPresent() && clock.nanoTime() - deadline < 0) {
+                clock.awaitEnd(new CompletableFuture<>(), RETRY);
+                problem = fetch(members.slaves());
             }
-            long fetched = store.offsets().max() - before; // also if the connection broke
-            if (fetched > 0) {
-                log.warn(
-                        "the end of the log was lost, and is fetched from a slave bytes={} slave={}",
-                        fetched,
-                        slave);
-            }
+            problem.ifPresent(
+                    why -> log.warn("a slave can't be asked for the end of the log why={}", why));
+        }
+        if (store.offsets().max() > before) {
+            log.warn(
+                    "the end of the log was lost, and is fetched from a slave bytes={}",
+                    store.offsets().max() - before);
         }
     }
 
-    private static void closeWhenSilent(MasterLink link, LogReceiver receiver) {
-        CompletableFuture.delayedExecutor(
-                        ReplicationConfig.SILENCE.toMillis(), TimeUnit.MILLISECONDS)
-                .execute(
-                        () -> {
-                            if (receiver.silenceNanos() > ReplicationConfig.SILENCE.toNanos()) {
-                                link.close();
-                            } else if (link.isOpen()) {
-                                closeWhenSilent(link, receiver);
-                            }
-                        });
+    /** Returns why messages may still be missing. */
+    private Optional<String> fetch(List<String> slaves) {
+        Optional<String> problem =
+                slaves.isEmpty() ? Optional.of("no name server knows a slave") : Optional.empty();
+        for (String slave : slaves) {
+            try (MasterLink link =
+                    new MasterLink(
+                            identity, store, Optional.empty(), new Master(slave, 0), machine)) {
+                if (link.compare() instanceof LogComparison.Result.Follow equal) {
+                    receive(link, link.connect(equal), equal.logEnd());
+                }
+            } catch (IOException | RuntimeException e) { // it may answer anything
+                problem = Optional.of("slave '" + slave + "': " + e.getMessage());
+            }
+        }
+        return problem;
+    }
+
+    private void receive(MasterLink link, LogReceiver receiver, long logEnd) throws IOException {
+        Loop.Turn closeIfSilent =
+                () -> {
+                    if (receiver.isSilent()) {
+                        link.close();
+                    }
+                    return RETRY.toNanos();
+                };
+        try (Loop watch = machine.loop("ha-watch", closeIfSilent, e -> link.close())) {
+            watch.start();
+            while (store.offsets().max() < logEnd) {
+                receiver.receive();
+            }
+        }
     }
 }

@@ -1,12 +1,14 @@
 package io.apogeemq.broker.replication;
 
 import io.apogeemq.broker.config.BrokerIdentity;
+import io.apogeemq.broker.failover.LogEpochs;
+import io.apogeemq.broker.failover.Master;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
-import io.apogeemq.common.concurrent.LoopThread;
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.store.MessageStore;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -28,19 +30,28 @@ import org.slf4j.LoggerFactory;
 public final class Follower implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Follower.class);
 
+    private static final Duration FIRST_RETRY =
+            Duration.ofMillis(20); // a new master is almost ready
     private static final Duration RETRY = Duration.ofSeconds(1);
 
+    private final BrokerIdentity identity;
     private final MessageStore store;
-    private final Supplier<Optional<String>> master;
+    private final Optional<LogEpochs> epochs;
+    private final Supplier<Optional<Master>> master;
     private final StoreChanges changes;
     private final Clock clock;
-    private final MasterLink link;
-    private final LoopThread thread;
+    private final Machine machine;
+    private final Loop thread;
 
     private volatile State state = new State("looking for the master", Optional.empty());
+    private volatile MasterLink
+            link; // of the latest attempt; written by: ha-follow; null: none yet
+    private volatile boolean isHurried = true; // the next attempt is due now
     private volatile LogReceiver stream; // written by: ha-follow; null: not connected
     private volatile long masterEndAtStart; // of the stream; written by: ha-follow
     private long connectedNanos; // confined to ha-follow
+    private long pauseNanos; // between attempts; confined to ha-follow
+    private long dueNanos; // of the next attempt; confined to ha-follow
     private String lastProblem = ""; // confined to ha-follow
     private boolean hasEnded; // confined to ha-follow: the store is about to be changed
     private volatile boolean isClosing;
@@ -53,22 +64,24 @@ public final class Follower implements AutoCloseable {
     public record State(String text, Optional<String> master) {}
 
     /**
-     * @param master address of the current master, empty if there is none; may wait for the network
+     * @param master the current one, empty if there is none; may wait for the network
      */
     public Follower(
             BrokerIdentity identity,
             MessageStore store,
-            Supplier<Optional<String>> master,
-            RemotingClient client,
+            Optional<LogEpochs> epochs,
+            Supplier<Optional<Master>> master,
             StoreChanges changes,
-            Clock clock) {
+            Machine machine) {
+        this.identity = identity;
+        this.epochs = epochs;
         this.store = store;
         this.master = master;
         this.changes = changes;
-        this.clock = clock;
-        this.link = new MasterLink(identity, store, client, clock);
+        this.machine = machine;
+        this.clock = machine.clock();
         this.thread =
-                new LoopThread(
+                machine.loop(
                         "ha-follow",
                         this::turn,
                         e -> log.error("this slave no longer follows its master, restart it", e));
@@ -83,41 +96,65 @@ public final class Follower implements AutoCloseable {
             return Loop.UNTIL_WOKEN;
         }
         if (stream != null) {
-            return follow();
+            follow();
+            return 0;
         }
-        Optional<String> now = Optional.empty();
+        if (isHurried) {
+            isHurried = false;
+            pauseNanos = FIRST_RETRY.toNanos();
+        } else if (dueNanos - clock.nanoTime() > 0) {
+            return Math.max(1, dueNanos - clock.nanoTime());
+        }
+        attempt();
+        dueNanos = clock.nanoTime() + pauseNanos;
+        pauseNanos = Math.min(RETRY.toNanos(), pauseNanos * 3 / 2);
+        return 0;
+    }
+
+    private void attempt() {
+        Optional<Master> now = Optional.empty();
         try {
             now = master.get();
             if (now.isPresent()) {
                 attach(now.get());
-                return 0;
+            } else {
+                problem("no master is known for this broker name", Optional.empty());
             }
-            problem("no name server knows a master for this broker name", now);
         } catch (IOException e) {
-            disconnect();
-            problem(e.getMessage() == null ? e.toString() : e.getMessage(), now);
+            problem(reason(e), now.map(Master::address));
         } catch (RuntimeException e) { // another process may answer anything
-            disconnect();
-            problem("an answer makes no sense: " + e, now);
+            problem("an answer makes no sense: " + e, now.map(Master::address));
         }
-        return RETRY.toNanos();
     }
 
-    private long follow() {
+    private void follow() {
         try {
             stream.receive();
-            return 0;
         } catch (IOException | RuntimeException e) { // also a store that takes nothing more
-            disconnect();
-            problem("the connection to the master ended: " + e.getMessage(), state.master());
+            problem(
+                    "the connection to the master ended: "
+                            + (stream.isSilent() ? "it is silent" : reason(e)),
+                    state.master());
             // At once if the master only dropped it, but not if e.g. our disk is full.
-            boolean hasWorked = clock.nanoTime() - connectedNanos > RETRY.toNanos();
-            return hasWorked ? 0 : RETRY.toNanos();
+            if (clock.nanoTime() - connectedNanos > RETRY.toNanos()) {
+                isHurried = true;
+            }
         }
     }
 
-    private void attach(String from) throws IOException {
-        LogComparison.Result result = link.compare(from);
+    private static String reason(Exception e) {
+        return e instanceof ClosedChannelException
+                ? "this broker has closed the connection"
+                : String.valueOf(e.getMessage());
+    }
+
+    private void attach(Master next) throws IOException {
+        String from = next.address();
+        link = new MasterLink(identity, store, epochs, next, machine);
+        if (isClosing) {
+            link.close();
+        }
+        LogComparison.Result result = link.compare();
         if (result instanceof LogComparison.Result.Truncate truncate) {
             log.warn(
                     "the master does not have the end of our log, removing it master={} from={} to={}",
@@ -141,12 +178,16 @@ public final class Follower implements AutoCloseable {
         }
     }
 
-    private void disconnect() {
-        link.close();
-        stream = null;
+    private void closeLink() {
+        MasterLink latest = link;
+        if (latest != null) {
+            latest.close();
+        }
     }
 
     private void problem(String text, Optional<String> at) {
+        closeLink();
+        stream = null;
         state = new State(text, at);
         if (!text.equals(lastProblem) && !isClosing) {
             lastProblem = text;
@@ -154,10 +195,15 @@ public final class Follower implements AutoCloseable {
         }
     }
 
-    /** Drops the connection to any other broker. */
-    public void followOnly(Optional<String> currentMaster) {
-        if (isFollowing() && !state.master().equals(currentMaster)) {
-            link.close();
+    /** Gives up any other master, and turns to this one at once. */
+    public void followOnly(Master current) {
+        MasterLink latest = link;
+        if (latest == null || !latest.master().equals(current)) {
+            if (latest != null) {
+                latest.close();
+            }
+            isHurried = true;
+            thread.wake();
         }
     }
 
@@ -184,9 +230,10 @@ public final class Follower implements AutoCloseable {
         return stream != null;
     }
 
-    /** Whether this replica has all that the master had when it was last heard. */
-    public boolean hasCaughtUp() {
-        return isFollowing() && store.offsets().max() >= masterEnd();
+    /** The link over which the log comes now. */
+    Optional<MasterLink> link() {
+        MasterLink latest = link;
+        return isFollowing() ? Optional.ofNullable(latest) : Optional.empty();
     }
 
     /** End of the master's log, as far as it is known; 0 if not connected. */
@@ -198,8 +245,7 @@ public final class Follower implements AutoCloseable {
     @Override
     public void close() {
         isClosing = true;
-        link.close();
+        closeLink();
         thread.close();
-        disconnect();
     }
 }

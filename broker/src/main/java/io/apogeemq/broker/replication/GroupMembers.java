@@ -1,49 +1,49 @@
 package io.apogeemq.broker.replication;
 
 import io.apogeemq.broker.config.BrokerIdentity;
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.broker.failover.Master;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.namesrv.BrokerMemberGroup;
 import io.apogeemq.remoting.protocol.namesrv.GetBrokerMemberGroupRequestHeader;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 
 /**
  * Asks the name servers for the brokers with this name.
  *
  * <p>Threads: any that may wait for the network.
  */
-public final class GroupMembers implements Supplier<Optional<String>> {
+public final class GroupMembers {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final long MASTER_ID = 0;
 
     private final BrokerIdentity identity;
     private final List<String> nameServers;
-    private final RemotingClient client;
+    private final BrokerCalls calls;
 
-    public GroupMembers(BrokerIdentity identity, List<String> nameServers, RemotingClient client) {
+    public GroupMembers(
+            BrokerIdentity identity, List<String> nameServers, Caller client, Clock clock) {
         this.identity = identity;
         this.nameServers = List.copyOf(nameServers);
-        this.client = client;
+        this.calls = new BrokerCalls(client, TIMEOUT, clock);
     }
 
     /**
-     * The master's address for clients; empty if no name server that responds knows one, or if they
+     * The master; empty if no name server that responds knows one, or if they
      * still name this broker, which was the master before.
      */
-    @Override
-    public Optional<String> get() {
+    public Optional<Master> master() {
         return Optional.ofNullable(members().get(MASTER_ID))
-                .filter(address -> !address.equals(identity.address()));
+                .filter(address -> !address.equals(identity.address()))
+                .map(address -> new Master(address, 0));
     }
 
     /** The addresses of the slaves for clients. */
@@ -71,14 +71,9 @@ public final class GroupMembers implements Supplier<Optional<String>> {
                                 identity.clusterName(), identity.brokerName()));
         RemotingCommand response;
         try {
-            response =
-                    client.call(nameServer, request, TIMEOUT)
-                            .get(2 * TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
+            response = calls.call(nameServer, request);
+        } catch (IOException e) {
             return Map.of(); // another one may know
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Map.of();
         }
         try {
             return response.code() == ResponseCode.SUCCESS

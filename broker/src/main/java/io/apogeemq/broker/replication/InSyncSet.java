@@ -1,6 +1,7 @@
 package io.apogeemq.broker.replication;
 
 import io.apogeemq.broker.failover.Leadership;
+import io.apogeemq.broker.failover.Slaves;
 import io.apogeemq.broker.send.Replicas;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -14,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,18 +27,18 @@ import org.slf4j.LoggerFactory;
  * all of them before it acknowledges a message or shows it to consumers.
  *
  * <pre>
- * a replica joins when   it has everything that the master had at its last report
+ * a replica joins when   it has everything that the master had a moment ago
  *           leaves when  that was longer ago than the maximum lag, or its connection is closed
- *      can lead when     it has joined, and then had everything that was ever acknowledged
+ *      can lead when     it has joined, and has everything that the master had then
  * </pre>
  *
  * An elected master also waits for members that have left, until the controller agrees: one of them
  * might be elected.
  *
- * <p>Threads: reports come from one thread per replica; {@code lock} guards who is a member. The
- * store is told without the lock, because that completes waiting responses.
+ * <p>Threads: reports come from one thread per replica; {@code lock} guards who is a member, and the
+ * limit that the store gets. The store confirms without the lock, because that completes responses.
  */
-final class InSyncSet implements Replicas {
+final class InSyncSet implements Replicas, Slaves {
     private static final Logger log = LoggerFactory.getLogger(InSyncSet.class);
 
     /** The id of RocketMQ's slaves, which don't tell it. */
@@ -43,14 +47,19 @@ final class InSyncSet implements Replicas {
     private final ReplicationConfig config;
     private final Leadership leadership;
     private final MessageStore store;
+    private final Predicate<String> hasEnded;
     private final Clock clock;
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<Long, Lost> lost = new HashMap<>(); // by id; guarded by lock
-    private volatile List<Replica> replicas = List.of(); // written under lock
-    private volatile int inSync; // written under lock
-    private volatile Set<Long> held; // ids; written by: role
-    private volatile Set<Long> countedByController; // ids; written by: role
-    private volatile Runnable onChange = () -> {};
+    private final Set<Long> held = new HashSet<>(); // ids that might be elected; guarded by lock
+
+    private boolean isClosed; // guarded by lock
+
+    // written under lock
+    private volatile List<Replica> replicas = List.of();
+    private volatile int inSync;
+    private volatile Set<Long> granted; // ids that the controller counts as in sync
+    private volatile long sharedEnd; // all who are waited for have the log below
 
     /** A member that has not had everything since then: it may be disconnected, or catching up. */
     private record Lost(String address, long sinceNanos) {}
@@ -62,9 +71,11 @@ final class InSyncSet implements Replicas {
         private volatile long end; // it has persisted everything below
         private volatile boolean isMember; // whether it may count as in sync
         private volatile boolean isInSync; // written under lock
-        private volatile boolean canLead; // written under lock
+        private boolean canLead; // guarded by lock
+        private long joinedAt; // end of the master's log then; guarded by lock
         private volatile long keptUpNanos; // when it last had all that the master had
-        private long goal; // end of the master's log at the last report; confined to the reports
+        private volatile long heardNanos = clock.nanoTime();
+        private long goal; // end of the master's log at an earlier report; confined to reports
         private long goalNanos; // the same
 
         private Replica(long id, String address, long end) {
@@ -72,7 +83,7 @@ final class InSyncSet implements Replicas {
             this.address = address;
             this.end = end;
             this.isMember = id != UNKNOWN_ID || !config.isSynchronous();
-            this.goal = Long.MAX_VALUE;
+            this.goal = store.offsets().max();
             this.goalNanos = clock.nanoTime();
             this.keptUpNanos = goalNanos - config.maxLag().toNanos();
         }
@@ -95,6 +106,11 @@ final class InSyncSet implements Replicas {
             return isMember;
         }
 
+        /** False if it has connected again. */
+        boolean isCurrent() {
+            return replicas.contains(this);
+        }
+
         /** Lets the replica count from its next report on. */
         void admit() {
             isMember = true;
@@ -105,21 +121,19 @@ final class InSyncSet implements Replicas {
             long now = clock.nanoTime();
             long written = store.offsets().max();
             end = Math.max(end, persisted);
-            if (persisted >= written) {
-                keptUpNanos = now;
-            } else if (persisted >= goal) {
-                keptUpNanos = goalNanos;
+            heardNanos = now;
+            if (persisted >= goal) {
+                keptUpNanos = persisted >= written ? now : goalNanos;
+                goal = written;
+                goalNanos = now;
             }
-            goal = written;
-            goalNanos = now;
             if (!isInSync && isMember && keepsUp(now, written)) {
                 change(this, true, "it has caught up");
             }
-            tellStore();
-            // The master waits for it now, but may have acknowledged more before.
-            if (isInSync && !canLead && end >= store.confirmed().value()) {
-                allowToLead(this);
+            if (progress(this)) {
+                leadership.onChange().run();
             }
+            store.confirm();
         }
 
         private boolean keepsUp(long now, long written) {
@@ -127,20 +141,20 @@ final class InSyncSet implements Replicas {
         }
     }
 
-    InSyncSet(ReplicationConfig config, Leadership leadership, MessageStore store, Clock clock) {
+    /** @param hasEnded whether the process at an address has; may wait for the network */
+    InSyncSet(
+            ReplicationConfig config,
+            Leadership leadership,
+            MessageStore store,
+            Predicate<String> hasEnded,
+            Clock clock) {
         this.config = config;
         this.leadership = leadership;
         this.store = store;
+        this.hasEnded = hasEnded;
         this.clock = clock;
-        this.held = leadership.others();
-        this.countedByController = held;
-        held.forEach(id -> lost.put(id, new Lost("", clock.nanoTime())));
-        tellStore();
-    }
-
-    /** Calls a listener when a replica joins or leaves. */
-    void onChange(Runnable listener) {
-        onChange = listener;
+        leadership.others().forEach(id -> lost.put(id, new Lost("", clock.nanoTime())));
+        grant(leadership.others());
     }
 
     /**
@@ -162,40 +176,30 @@ final class InSyncSet implements Replicas {
      */
     Replica add(long id, String address, long end) {
         Replica added = new Replica(id, address, end);
-        lock.lock();
-        try {
-            List<Replica> all = new ArrayList<>(replicas);
-            all.removeIf(other -> other.id == id && id != UNKNOWN_ID);
-            all.add(added);
-            replicas = List.copyOf(all);
-            countInSync();
-            if (held.contains(id)) {
-                lost.putIfAbsent(id, new Lost(address, clock.nanoTime()));
-            }
-        } finally {
-            lock.unlock();
-        }
-        tellStore();
+        update(
+                () -> {
+                    List<Replica> all = new ArrayList<>(replicas);
+                    all.removeIf(other -> other.id == id && id != UNKNOWN_ID);
+                    all.add(added);
+                    replicas = List.copyOf(all);
+                    noteLost(added);
+                });
         return added;
     }
 
     /** Removes a replica whose connection is closed. */
     void remove(Replica replica, String why) {
-        if (!replicas.contains(replica)) {
-            return; // it has connected again
+        if (replica.isCurrent()) {
+            update(() -> noteLost(replica));
+            change(replica, false, why);
+            update(() -> replicas = replicas.stream().filter(other -> other != replica).toList());
         }
-        change(replica, false, why);
-        lock.lock();
-        try {
-            replicas = replicas.stream().filter(other -> other != replica).toList();
-            if (held.contains(replica.id)) {
-                lost.putIfAbsent(replica.id, new Lost(replica.address, clock.nanoTime()));
-            }
-        } finally {
-            lock.unlock();
+    }
+
+    private void noteLost(Replica replica) {
+        if (held.contains(replica.id)) {
+            lost.putIfAbsent(replica.id, new Lost(replica.address, replica.heardNanos));
         }
-        tellStore();
-        onChange.run();
     }
 
     /** Drops the replicas that have not kept up; to be called several times a second. */
@@ -205,7 +209,6 @@ final class InSyncSet implements Replicas {
         for (Replica replica : replicas) {
             if (replica.isInSync && !replica.keepsUp(now, written)) {
                 change(replica, false, "it is " + (written - replica.end) + " bytes behind");
-                tellStore();
             }
         }
     }
@@ -213,26 +216,42 @@ final class InSyncSet implements Replicas {
     private void change(Replica replica, boolean isInSync, String why) {
         lock.lock();
         try {
-            if (replica.isInSync == isInSync) {
+            if (replica.isInSync == isInSync || isClosed) {
                 return;
             }
             replica.isInSync = isInSync;
             replica.canLead = false;
             countInSync();
+            limitStore();
+            // Read after the limit is set: nothing beyond is confirmed without this replica.
+            replica.joinedAt = store.offsets().max();
         } finally {
             lock.unlock();
         }
+        store.confirm();
         if (isInSync) {
             log.info("slave is in sync slave={} why={} inSync={}", replica.address, why, inSync);
         } else {
             log.warn(
-                    "slave is no longer in sync{} slave={} why={} inSync={}",
-                    config.isSynchronous() ? ", messages are acknowledged without it" : "",
+                    "slave is no longer in sync slave={} why={} inSync={}",
                     replica.address,
                     why,
                     inSync);
         }
-        onChange.run();
+        leadership.onChange().run();
+    }
+
+    /** Changes who is waited for. */
+    private void update(Runnable change) {
+        lock.lock();
+        try {
+            change.run();
+            countInSync();
+            limitStore();
+        } finally {
+            lock.unlock();
+        }
+        store.confirm();
     }
 
     /** Call with the lock. */
@@ -240,101 +259,87 @@ final class InSyncSet implements Replicas {
         inSync = (int) replicas.stream().filter(Replica::isInSync).count();
     }
 
-    private void allowToLead(Replica replica) {
+    /** Passes on that a replica has more of the log; returns whether it can lead from now on. Hot. */
+    private boolean progress(Replica replica) {
         lock.lock();
         try {
-            if (!replica.isInSync || !replicas.contains(replica)) {
-                return; // it has connected again
+            limitStore();
+            boolean isNew =
+                    !replica.canLead
+                            && replica.isInSync
+                            && replica.end >= replica.joinedAt
+                            && replica.isCurrent();
+            if (isNew) {
+                replica.canLead = true;
+                lost.remove(replica.id);
             }
-            replica.canLead = true;
-            lost.remove(replica.id);
+            return isNew;
         } finally {
             lock.unlock();
         }
-        onChange.run();
+    }
+
+    /** Tells the store which part of the log all members have. Call with the lock. */
+    private void limitStore() {
+        long lowest = Long.MAX_VALUE;
+        int missing = held.size();
+        for (Replica replica : replicas) {
+            boolean isHeld = held.contains(replica.id);
+            missing -= isHeld ? 1 : 0;
+            if (isHeld || replica.isInSync) {
+                lowest = Math.min(lowest, replica.end);
+            }
+        }
+        sharedEnd = missing > 0 ? 0 : lowest;
+        if (config.isSynchronous() && !isClosed) {
+            store.limitConfirmed(sharedEnd);
+        }
+    }
+
+    /** Confirms nothing more: replicas that leave now do so because the master ends. */
+    void close() {
+        update(() -> isClosed = true);
     }
 
     // ---- elected masters
 
-    /**
-     * The members that should be in sync: those that are, and those that were lost just now and may
-     * come back. A process that has ended does not.
-     */
-    Set<Long> wanted() {
-        Set<Long> wanted = new HashSet<>();
-        for (Replica replica : replicas) {
-            if (replica.canLead) {
-                wanted.add(replica.id);
-            }
-        }
-        Map<Long, Lost> missing;
-        lock.lock();
-        try {
-            missing = new HashMap<>(lost);
-        } finally {
-            lock.unlock();
-        }
+    /** Those that can lead, and those that were lost just now, unless their process has ended. */
+    @Override
+    public Set<Long> propose() {
+        Set<Long> wanted = new TreeSet<>();
+        Map<Long, Lost> missing = new TreeMap<>();
+        update(
+                () -> {
+                    replicas.stream().filter(it -> it.canLead).forEach(it -> wanted.add(it.id));
+                    held.addAll(wanted);
+                    missing.putAll(lost);
+                });
         long now = clock.nanoTime();
         missing.forEach(
                 (id, since) -> {
                     boolean isRecent =
                             now - since.sinceNanos() < ReplicationConfig.SILENCE.toNanos();
-                    if (held.contains(id) && isRecent && !PortProbe.isRefused(since.address())) {
+                    if (isRecent && !hasEnded.test(since.address())) {
                         wanted.add(id);
                     }
                 });
         return wanted;
     }
 
-    /** Waits for these members, whether they are connected or not. */
-    void hold(Set<Long> ids, Set<Long> counted) {
-        held = Set.copyOf(ids);
-        countedByController = Set.copyOf(counted);
-        tellStore();
+    @Override
+    public void grant(Set<Long> ids) {
+        update(
+                () -> {
+                    granted = Set.copyOf(ids);
+                    held.clear();
+                    held.addAll(ids);
+                    lost.keySet().retainAll(ids);
+                });
     }
 
     /** Whether a replica is in sync, and can be elected if masters are. */
     boolean counts(Replica replica) {
-        return leadership.isElected() ? countedByController.contains(replica.id) : replica.isInSync;
-    }
-
-    // ---- the store
-
-    /** Tells the store which part of the log all members have. */
-    private void tellStore() {
-        if (!config.isSynchronous()) {
-            return;
-        }
-        long told;
-        do { // another thread may have told an older value meanwhile
-            told = sharedEnd();
-            store.confirmUpTo(told);
-        } while (told != sharedEnd());
-    }
-
-    private long sharedEnd() {
-        Set<Long> missing = held;
-        long lowest = Long.MAX_VALUE;
-        for (Replica replica : replicas) {
-            if (replica.isInSync || missing.contains(replica.id)) {
-                lowest = Math.min(lowest, replica.end);
-            }
-        }
-        for (long id : missing) {
-            if (!isConnected(id)) {
-                return 0;
-            }
-        }
-        return lowest;
-    }
-
-    private boolean isConnected(long id) {
-        for (Replica replica : replicas) {
-            if (replica.id == id) {
-                return true;
-            }
-        }
-        return false;
+        return leadership.isElected() ? granted.contains(replica.id) : replica.isInSync;
     }
 
     List<Replica> replicas() {
@@ -356,7 +361,12 @@ final class InSyncSet implements Replicas {
     }
 
     private boolean hasMembers() {
-        return inSync > 0 || !held.isEmpty();
+        return leadership.isElected() ? !granted.isEmpty() : inSync > 0;
+    }
+
+    /** Members stop a master that was replaced, by not reporting. Without any only its lease does. */
+    private boolean mayBeReplaced() {
+        return !hasMembers() && !leadership.isCurrent().getAsBoolean();
     }
 
     @Override
@@ -364,16 +374,17 @@ final class InSyncSet implements Replicas {
         if (!config.isSynchronous()) {
             return true;
         }
-        if (leadership.isElected()) {
-            return sharedEnd() >= endOffset
-                    && (hasMembers() || leadership.isCurrent().getAsBoolean());
-        }
         int copies = 1;
         for (Replica replica : replicas) {
-            copies += replica.isInSync && replica.end >= endOffset ? 1 : 0;
+            copies += replica.isMember && replica.end >= endOffset ? 1 : 0;
         }
-        return copies >= Math.max(2, config.wantedCopies())
-                || config.mayDegrade() && copies > inSync;
+        if (copies < config.minCopies()) {
+            return false;
+        }
+        if (leadership.isElected() || config.mayDegrade()) {
+            return Math.max(sharedEnd, store.confirmed().value()) >= endOffset && !mayBeReplaced();
+        }
+        return copies >= Math.max(2, config.wantedCopies());
     }
 
     @Override
@@ -381,7 +392,7 @@ final class InSyncSet implements Replicas {
         if (!config.isSynchronous()) {
             return Optional.empty();
         }
-        if (leadership.isElected() && !hasMembers() && !leadership.isCurrent().getAsBoolean()) {
+        if (mayBeReplaced()) {
             return Optional.of(
                     new RequestRefused(
                             ResponseCode.SERVICE_NOT_AVAILABLE,

@@ -49,9 +49,14 @@ final class LogComparison {
     private final ReplicaLog log;
     private final long end;
     private final Master master;
+    private final boolean mayLoseAll;
 
-    /** @param end of the replica's log */
-    LogComparison(ReplicaLog log, long end, Master master) {
+    /**
+     * @param end of the replica's log
+     * @param mayLoseAll whether all of it may be the unconfirmed tail of an earlier master
+     */
+    LogComparison(ReplicaLog log, long end, boolean mayLoseAll, Master master) {
+        this.mayLoseAll = mayLoseAll;
         this.log = log;
         this.end = end;
         this.master = master;
@@ -75,18 +80,36 @@ final class LogComparison {
             return new Result.BeginAt(answer.logStart());
         }
         long differentFrom = end;
+        while (answer.shared() == AttachReplicaResponseHeader.NONE) {
+            // The last equal record may lie between the start of both logs and the oldest one
+            // tried.
+            long start = Math.max(answer.logStart(), log.firstOffset());
+            for (RecordMark mark : marks) {
+                differentFrom =
+                        mark.physicalOffset() >= start ? mark.physicalOffset() : differentFrom;
+            }
+            marks = marksBetween(start, differentFrom);
+            if (marks.isEmpty()) {
+                return mayLoseAll && start == 0 ? new Result.Truncate(0) : foreign();
+            }
+            answer = master.compare(marks, false);
+        }
         while (answer.shared() != AttachReplicaResponseHeader.NONE) {
             RecordMark equal = marks.get(answer.shared());
             if (answer.shared() > 0) {
                 differentFrom = marks.get(answer.shared() - 1).physicalOffset();
             }
-            marks = marksBetween(equal, differentFrom);
+            marks = marksBetween(equal.endOffset(), differentFrom);
             if (marks.isEmpty()) {
                 return new Result.Truncate(equal.endOffset());
             }
             marks.add(equal);
             answer = master.compare(marks, false);
         }
+        return foreign();
+    }
+
+    private static Result foreign() {
         return new Result.Foreign(
                 "it has none of our messages: this store belongs to another broker, or the master has"
                         + " deleted what we still have. To copy everything again, stop this slave,"
@@ -105,17 +128,17 @@ final class LogComparison {
         return marks;
     }
 
-    /** Records between two that were compared, without them. */
-    private List<RecordMark> marksBetween(RecordMark equal, long differentFrom) {
+    /** Some of the records between two offsets, newest first. */
+    private List<RecordMark> marksBetween(long from, long differentFrom) {
         List<RecordMark> marks = new ArrayList<>();
-        long step = Math.max(1, (differentFrom - equal.endOffset()) / PROBES);
+        long step = Math.max(1, (differentFrom - from) / PROBES);
         long below = differentFrom;
         while (marks.size() < Marks.MAX_COUNT - 1
                 && add(below, marks)
-                && marks.get(marks.size() - 1).physicalOffset() > equal.physicalOffset()) {
+                && marks.get(marks.size() - 1).physicalOffset() >= from) {
             below = Math.min(marks.get(marks.size() - 1).physicalOffset(), below - step);
         }
-        marks.removeIf(mark -> mark.physicalOffset() <= equal.physicalOffset());
+        marks.removeIf(mark -> mark.physicalOffset() < from);
         return marks;
     }
 

@@ -2,6 +2,7 @@ package io.apogeemq.broker.replication;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.OffsetWatermark;
+import io.apogeemq.remoting.machine.Link;
 import io.apogeemq.store.MessageStore;
 import java.io.EOFException;
 import java.io.IOException;
@@ -17,14 +18,14 @@ import java.util.concurrent.locks.ReentrantLock;
  * guarded by {@code reportLock}.
  */
 final class LogReceiver {
+    private static final int BUFFER_BYTES = 256 << 10;
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private final Link link;
     private final MessageStore store;
     private final boolean isMasterOurs;
     private final Clock clock;
-    private final ByteBuffer received =
-            ByteBuffer.allocateDirect(StreamFormat.MAX_BODY_BYTES + StreamFormat.HEADER_BYTES);
+    private final ByteBuffer received = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private final ReentrantLock reportLock = new ReentrantLock();
     private final ByteBuffer report = ByteBuffer.allocateDirect(2 * Long.BYTES); // under reportLock
     private long reportedNanos; // guarded by reportLock
@@ -48,6 +49,7 @@ final class LogReceiver {
         this.clock = clock;
         this.lastHeardNanos = clock.nanoTime();
         this.reportedEnd = from;
+        this.reportedNanos = lastHeardNanos;
     }
 
     /** Introduces the replica. */

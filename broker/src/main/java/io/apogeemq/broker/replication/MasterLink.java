@@ -1,76 +1,115 @@
 package io.apogeemq.broker.replication;
 
 import io.apogeemq.broker.config.BrokerIdentity;
-import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.broker.failover.LogEpochs;
+import io.apogeemq.broker.failover.Master;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.machine.Link;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.replica.AttachReplicaRequestHeader;
 import io.apogeemq.remoting.protocol.replica.AttachReplicaResponseHeader;
+import io.apogeemq.remoting.protocol.replica.BrokerEpochs;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.replica.RecordMark;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
- * Compares the log of this broker with that of another one, and connects to follow it.
+ * One attempt to follow another broker: compares the logs, and connects.
  *
- * <p>Threads: confined to one, which waits for the network; any thread closes.
+ * <p>Threads: one compares and connects. Any thread closes, which ends all waiting for that broker.
  */
 final class MasterLink implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
+    /** A log that is longer is not dropped as a whole: more than was in flight must be a mistake. */
+    private static final long MAX_UNCONFIRMED_BYTES = 16 << 20;
+
     private final BrokerIdentity identity;
     private final MessageStore store;
-    private final BrokerCalls calls;
-    private final Clock clock;
+    private final Optional<LogEpochs> epochs;
+    private final Master master;
+    private final Machine machine;
+    private final Caller client;
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private boolean isMasterOurs;
+    private byte[] masterEpochs; // from its last answer
     private volatile Link link; // null: not connected
 
-    MasterLink(BrokerIdentity identity, MessageStore store, RemotingClient client, Clock clock) {
+    MasterLink(
+            BrokerIdentity identity,
+            MessageStore store,
+            Optional<LogEpochs> epochs,
+            Master master,
+            Machine machine) {
         this.identity = identity;
         this.store = store;
-        this.calls = new BrokerCalls(client, TIMEOUT);
-        this.clock = clock;
+        this.epochs = epochs;
+        this.master = master;
+        this.machine = machine;
+        this.client = machine.client();
+    }
+
+    Master master() {
+        return master;
+    }
+
+    /** For requests that end with this link. */
+    BrokerCalls calls(Duration timeout) {
+        return new BrokerCalls(client, timeout, machine.clock());
+    }
+
+    /** Completes when this link is closed. */
+    CompletableFuture<Void> closed() {
+        return closed;
     }
 
     /** Compares the logs, from the end of ours. */
-    LogComparison.Result compare(String master) throws IOException {
+    LogComparison.Result compare() throws IOException {
         long end = store.replicaLog().restart();
+        boolean isOfEarlierMasters =
+                epochs.filter(it -> it.at(0) > 0 && it.at(end) < master.epoch()).isPresent();
         return new LogComparison(
                         store.replicaLog(),
                         end,
-                        (marks, isAtEnd) -> compare(master, end, marks, isAtEnd))
+                        isOfEarlierMasters && end <= MAX_UNCONFIRMED_BYTES,
+                        (marks, isAtEnd) -> compare(end, marks, isAtEnd))
                 .run();
     }
 
-    private AttachReplicaResponseHeader compare(
-            String master, long end, List<RecordMark> marks, boolean isAtEnd) throws IOException {
+    private AttachReplicaResponseHeader compare(long end, List<RecordMark> marks, boolean isAtEnd)
+            throws IOException {
+        BrokerCalls calls = calls(TIMEOUT);
+        AttachReplicaRequestHeader header =
+                new AttachReplicaRequestHeader(
+                        identity.clusterName(),
+                        identity.brokerName(),
+                        identity.brokerId(),
+                        identity.address(),
+                        master.epoch(),
+                        end,
+                        isAtEnd);
         RemotingCommand response =
                 calls.call(
-                        master,
+                        master.address(),
                         RemotingCommand.request(
-                                RequestCode.ATTACH_REPLICA,
-                                new AttachReplicaRequestHeader(
-                                        identity.clusterName(),
-                                        identity.brokerName(),
-                                        identity.brokerId(),
-                                        identity.address(),
-                                        end,
-                                        isAtEnd),
-                                Marks.write(marks)));
+                                RequestCode.ATTACH_REPLICA, header, Marks.write(marks)));
         try {
             isMasterOurs = response.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
             if (!isMasterOurs) {
-                return new PeerMaster(calls, master, end).compare(marks, isAtEnd);
+                return new PeerMaster(calls, master.address(), end).compare(marks, isAtEnd);
             }
             if (response.code() != ResponseCode.SUCCESS) {
                 throw new IOException(
-                        "broker '" + master + "' refuses this one: " + response.remark());
+                        "broker '" + master.address() + "' refuses this one: " + response.remark());
             }
+            masterEpochs = response.bodyBytes();
             return AttachReplicaResponseHeader.read(response.fields());
         } finally {
             response.release();
@@ -79,31 +118,28 @@ final class MasterLink implements AutoCloseable {
 
     /** Connects after an equal comparison. */
     LogReceiver connect(LogComparison.Result.Follow admitted) throws IOException {
-        String address = admitted.haAddress();
-        int colon = address.lastIndexOf(':');
-        String host = address.substring(0, colon);
-        int port = Integer.parseInt(address.substring(colon + 1));
+        if (epochs.isPresent() && isMasterOurs) {
+            epochs.get().copy(BrokerEpochs.fromJson(masterEpochs));
+        }
         long end = store.offsets().max();
         if (store.persistedOffset() < end) { // the master counts on what the greeting says
-            store.flushed().reach(end, TIMEOUT).join();
+            machine.clock().await(store.flush(), TIMEOUT);
         }
-        SocketLink connected = SocketLink.connect(new InetSocketAddress(host, port), TIMEOUT);
-        link = connected;
-        LogReceiver receiver = new LogReceiver(connected, store, end, isMasterOurs, clock);
+        link = machine.connect(admitted.haAddress(), ReplicationConfig.SILENCE);
+        if (closed.isDone()) {
+            link.close();
+        }
+        LogReceiver receiver = new LogReceiver(link, store, end, isMasterOurs, machine.clock());
         receiver.greet(admitted.ticket());
         return receiver;
     }
 
-    boolean isOpen() {
-        return link != null;
-    }
-
     @Override
     public void close() {
-        Link open = link;
-        if (open != null) {
-            open.close();
-            link = null;
+        closed.complete(null);
+        client.close();
+        if (link != null) {
+            link.close();
         }
     }
 }

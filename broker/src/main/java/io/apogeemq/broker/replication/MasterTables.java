@@ -1,6 +1,5 @@
 package io.apogeemq.broker.replication;
 
-import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.OffsetFile;
@@ -38,11 +37,9 @@ public final class MasterTables {
     private final ConsumerOffsets offsets;
     private final OffsetFile offsetFile;
     private final Supplier<DelayOffsetTable> delayOffsets;
-    private final Optional<LogEpochs> epochs;
 
     /**
      * @param delayOffsets how far delayed messages are delivered
-     * @param epochs of the log, if a controller elects the master
      */
     public MasterTables(
             MessageStore store,
@@ -50,15 +47,13 @@ public final class MasterTables {
             GroupConfigs groups,
             ConsumerOffsets offsets,
             OffsetFile offsetFile,
-            Supplier<DelayOffsetTable> delayOffsets,
-            Optional<LogEpochs> epochs) {
+            Supplier<DelayOffsetTable> delayOffsets) {
         this.store = store;
         this.topics = topics;
         this.groups = groups;
         this.offsets = offsets;
         this.offsetFile = offsetFile;
         this.delayOffsets = delayOffsets;
-        this.epochs = epochs;
     }
 
     /** Handles COPY_TABLES. */
@@ -73,14 +68,14 @@ public final class MasterTables {
         Optional<DelayOffsetTable> changedDelays =
                 changed(delayOffsets.get(), t -> t.dataVersion(), known.delayOffsets());
         var deleted = store.deletedTopics();
+        Map<String, SortedMap<Integer, Long>> next = known.isFirst() ? nextOffsets() : Map.of();
         answer(
                 reply,
                 new ReplicaTables(
                         store.offsets().max(),
                         store.offsets().min(),
-                        epochs.map(MasterTables::startOffsets).orElseGet(TreeMap::new),
                         deleted,
-                        known.isFirst() ? nextOffsets() : Map.of(),
+                        next,
                         changedTopics,
                         changedGroups,
                         changedOffsets,
@@ -97,12 +92,6 @@ public final class MasterTables {
                     }
                 });
         return byTopic;
-    }
-
-    private static SortedMap<Integer, Long> startOffsets(LogEpochs epochs) {
-        SortedMap<Integer, Long> starts = new TreeMap<>();
-        epochs.all().forEach(epoch -> starts.put(epoch.number(), epoch.startOffset()));
-        return starts;
     }
 
     private static <T> Optional<T> changed(

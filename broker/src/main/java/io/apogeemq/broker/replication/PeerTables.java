@@ -10,7 +10,6 @@ import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Fetches the tables of RocketMQ's master, one by one.
@@ -42,7 +41,6 @@ final class PeerTables {
         return new ReplicaTables(
                 log.end(),
                 log.start(),
-                new TreeMap<>(),
                 Map.of(),
                 Map.of(),
                 unless(!known.isFirst() && topics.dataVersion().equals(known.topics()), topics),

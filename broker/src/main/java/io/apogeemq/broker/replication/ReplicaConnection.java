@@ -1,12 +1,15 @@
 package io.apogeemq.broker.replication;
 
 import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.common.concurrent.LoopThread;
+import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.remoting.machine.Link;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,8 +43,8 @@ final class ReplicaConnection implements AutoCloseable {
     private final Supplier<List<String>> slaves;
     private final Clock clock;
     private final Consumer<ReplicaConnection> onClose;
-    private final LoopThread reports;
-    private final LoopThread sender;
+    private final Loop reports;
+    private final Loop sender;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     // written by: reports, before the sender starts
@@ -63,18 +66,18 @@ final class ReplicaConnection implements AutoCloseable {
             Tickets tickets,
             InSyncSet replicas,
             Supplier<List<String>> slaves,
-            Clock clock,
+            Machine machine,
             Consumer<ReplicaConnection> onClose) {
         this.link = link;
         this.store = store;
         this.tickets = tickets;
         this.replicas = replicas;
         this.slaves = slaves;
-        this.clock = clock;
+        this.clock = machine.clock();
         this.onClose = onClose;
         this.lastHeardNanos = clock.nanoTime();
-        this.reports = new LoopThread("ha-reports", this::receive, this::ended);
-        this.sender = new LoopThread("ha-send", this::send, this::ended);
+        this.reports = machine.loop("ha-reports", this::receive, this::ended);
+        this.sender = machine.loop("ha-send", this::send, this::ended);
     }
 
     void start() {
@@ -101,6 +104,9 @@ final class ReplicaConnection implements AutoCloseable {
             long end = 0;
             while (received.remaining() >= StreamFormat.REPORT_BYTES) {
                 end = checked(received.getLong()); // the last one counts
+            }
+            if (!replica.isCurrent()) {
+                throw new IOException("a slave with its id has connected again");
             }
             if (!replica.isMember() && isRegistered()) {
                 replica.admit();
@@ -198,6 +204,9 @@ final class ReplicaConnection implements AutoCloseable {
     // ---- log
 
     private long send() throws IOException {
+        if (closed.get()) {
+            throw new ClosedChannelException();
+        }
         Optional<MappedSlice> slice = store.replicaLog().slice(next, StreamFormat.MAX_BODY_BYTES);
         long now = clock.nanoTime();
         if (slice.isPresent()) {
@@ -212,7 +221,7 @@ final class ReplicaConnection implements AutoCloseable {
         if (next < store.replicaLog().firstOffset()) {
             throw new IOException("it needs offset '" + next + "', which is deleted here");
         }
-        boolean isNews = isOurs && store.confirmed().value() != sentConfirmed;
+        boolean isNews = isOurs && confirmed() != sentConfirmed;
         long wait =
                 lastSentNanos
                         + (isNews ? CONFIRM_NANOS : ReplicationConfig.HEARTBEAT.toNanos())
@@ -225,11 +234,15 @@ final class ReplicaConnection implements AutoCloseable {
         return 0;
     }
 
+    private long confirmed() {
+        return store.hasUnconfirmedTail() ? 0 : store.confirmed().value();
+    }
+
     private void write(int bytes, ByteBuffer body) throws IOException {
         header.clear();
         header.putLong(next).putInt(bytes);
         if (isOurs) {
-            sentConfirmed = store.confirmed().value();
+            sentConfirmed = confirmed();
             header.putLong(sentConfirmed);
         }
         link.write(header.flip(), body);
@@ -255,16 +268,16 @@ final class ReplicaConnection implements AutoCloseable {
     }
 
     private void end(String why) {
-        if (!closed.compareAndSet(false, true)) {
-            return;
-        }
+        boolean isFirst = closed.compareAndSet(false, true);
         link.close(); // ends both threads
         sender.wake();
-        if (replica != null) {
+        if (replica != null) { // also after the first time: it may have been greeting then
             replicas.remove(replica, why);
         }
-        log.info("slave disconnected peer={} why={}", link.peer(), why);
-        onClose.accept(this);
+        if (isFirst) {
+            log.info("slave disconnected peer={} why={}", link.peer(), why);
+            onClose.accept(this);
+        }
     }
 
     @Override

@@ -2,10 +2,14 @@ package io.apogeemq.broker.replication;
 
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.failover.Leadership;
+import io.apogeemq.broker.failover.LogEpochs;
+import io.apogeemq.broker.failover.Slaves;
 import io.apogeemq.broker.send.Replicas;
-import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.machine.Link;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.replica.AttachReplicaRequestHeader;
 import io.apogeemq.remoting.protocol.replica.AttachReplicaResponseHeader;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
@@ -16,14 +20,12 @@ import io.apogeemq.store.replica.RecordMark;
 import io.apogeemq.store.replica.ReplicaLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
 import java.nio.channels.ClosedChannelException;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,32 +39,49 @@ public final class Replication implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Replication.class);
 
     private static final int MAX_CONNECTIONS = 32;
+    private static final Duration ACCEPT_RETRY = Duration.ofSeconds(1);
+    private static final Duration PROBE_TIMEOUT = Duration.ofMillis(100);
     private static final long MASTER_ID = 0;
 
     private final BrokerIdentity identity;
     private final MessageStore store;
-    private final Clock clock;
+    private final Machine machine;
+    private final int epoch;
+    private final Optional<LogEpochs> epochs;
     private final Tickets tickets = new Tickets();
     private final InSyncSet inSync;
     private final Supplier<List<String>> slaves;
-    private final Set<ReplicaConnection> connections = ConcurrentHashMap.newKeySet();
-    private final Thread acceptor = new Thread(this::accept, "ha-accept");
-    private ServerSocketChannel server; // written before the acceptor starts
+    private final Set<ReplicaConnection> connections = new CopyOnWriteArraySet<>();
+    private final Loop acceptor;
+    private Link.Port server; // written before the acceptor starts
 
     /** @param slaves addresses of the registered ones; may wait for the network */
     public Replication(
             BrokerIdentity identity,
             ReplicationConfig config,
             Leadership leadership,
+            Optional<LogEpochs> epochs,
             MessageStore store,
             Supplier<List<String>> slaves,
-            Clock clock) {
+            Machine machine) {
         this.identity = identity;
         this.store = store;
         this.slaves = slaves;
-        this.clock = clock;
-        this.inSync = new InSyncSet(config, leadership, store, clock);
-        acceptor.setDaemon(true);
+        this.machine = machine;
+        this.epoch = leadership.epoch();
+        this.epochs = epochs;
+        this.inSync =
+                new InSyncSet(
+                        config,
+                        leadership,
+                        store,
+                        address -> machine.isRefused(address, PROBE_TIMEOUT),
+                        machine.clock());
+        this.acceptor =
+                machine.loop(
+                        "ha-accept",
+                        this::accept,
+                        e -> log.error("slaves can no longer connect, restart this broker", e));
     }
 
     /** Whether a replica is in sync. */
@@ -70,23 +89,9 @@ public final class Replication implements AutoCloseable {
         return inSync.size() > 0;
     }
 
-    /** Ids of the slaves that the controller should count as in sync. */
-    public Set<Long> wanted() {
-        return inSync.wanted();
-    }
-
-    /**
-     * Waits for these slaves, whether they are connected or not.
-     *
-     * @param counted those of them that the controller counts as in sync
-     */
-    public void hold(Set<Long> slaves, Set<Long> counted) {
-        inSync.hold(slaves, counted);
-    }
-
-    /** Calls a listener when a slave joins or leaves. */
-    public void onChange(Runnable listener) {
-        inSync.onChange(listener);
+    /** The slaves, if this is the master of an epoch. */
+    public Optional<Slaves> slaves(int ofEpoch) {
+        return ofEpoch == epoch ? Optional.of(inSync) : Optional.empty();
     }
 
     /** For acknowledgements. */
@@ -97,9 +102,7 @@ public final class Replication implements AutoCloseable {
     /** Listens for replicas. */
     public void start(String bindAddress) {
         try {
-            server = ServerSocketChannel.open();
-            server.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-            server.bind(new InetSocketAddress(bindAddress, identity.haPort()));
+            server = machine.listen(bindAddress, identity.haPort());
         } catch (IOException e) {
             throw new UncheckedIOException(
                     "can't listen for slaves on '"
@@ -110,33 +113,42 @@ public final class Replication implements AutoCloseable {
                             + e.getMessage(),
                     e);
         }
+        store.retention().keepForReplicas(this::oldestNeeded);
         acceptor.start();
     }
 
-    private void accept() {
-        while (server.isOpen()) {
-            try {
-                SocketChannel channel = server.accept();
-                if (connections.size() >= MAX_CONNECTIONS) {
-                    log.warn(
-                            "too many replication connections, closing the new one address={}",
-                            channel.getRemoteAddress());
-                    channel.close();
-                } else {
-                    connect(new SocketLink(channel));
-                }
-            } catch (ClosedChannelException e) {
-                return;
-            } catch (IOException e) { // of one connection, or out of file descriptors
-                log.warn("a replica could not connect", e);
+    private long oldestNeeded() {
+        // With the last record of each, by which the logs are compared if it connects again.
+        return inSync.replicas().stream()
+                .mapToLong(it -> it.end() - 1)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private long accept() {
+        try {
+            Link link = server.accept();
+            if (connections.size() >= MAX_CONNECTIONS) {
+                log.warn(
+                        "too many replication connections, closing the new one address={}",
+                        link.peer());
+                link.close();
+            } else {
+                connect(link);
             }
+            return 0;
+        } catch (ClosedChannelException e) {
+            return Loop.UNTIL_WOKEN;
+        } catch (IOException e) { // of one connection, or out of file descriptors
+            log.warn("a replica could not connect", e);
+            return ACCEPT_RETRY.toNanos();
         }
     }
 
     private void connect(Link link) {
         ReplicaConnection connection =
                 new ReplicaConnection(
-                        link, store, tickets, inSync, slaves, clock, connections::remove);
+                        link, store, tickets, inSync, slaves, machine, connections::remove);
         connections.add(connection);
         connection.start();
     }
@@ -161,6 +173,39 @@ public final class Replication implements AutoCloseable {
      */
     public void attach(RemotingCommand request, Reply reply) {
         AttachReplicaRequestHeader header = AttachReplicaRequestHeader.read(request.fields());
+        requireMember(header);
+        ReplicaLog mine = store.replicaLog();
+        List<RecordMark> marks = Marks.read(request.body().nioBuffer());
+        int shared = 0;
+        while (shared < marks.size() && !mine.has(marks.get(shared))) {
+            shared++;
+        }
+        boolean isEqual =
+                marks.isEmpty()
+                        ? header.logEnd() == mine.firstOffset()
+                        : mine.continues(marks.get(0), header.logEnd());
+        long ticket =
+                isEqual && header.isAtEnd()
+                        ? tickets.issue(
+                                new Tickets.Attached(
+                                        header.brokerId(), header.brokerAddr(), header.logEnd()))
+                        : AttachReplicaResponseHeader.NO_TICKET;
+        reply.send(
+                RemotingCommand.response(
+                        ResponseCode.SUCCESS,
+                        null,
+                        new AttachReplicaResponseHeader(
+                                shared < marks.size() ? shared : AttachReplicaResponseHeader.NONE,
+                                mine.firstOffset(),
+                                store.offsets().max(),
+                                mine.fileBytes(),
+                                identity.haAddress(),
+                                ticket),
+                        epochs.map(it -> it.describe(identity, store.offsets().max()).toJson())
+                                .orElse(new byte[0])));
+    }
+
+    private void requireMember(AttachReplicaRequestHeader header) {
         if (!header.clusterName().equals(identity.clusterName())
                 || !header.brokerName().equals(identity.brokerName())) {
             throw new RequestRefused(
@@ -180,33 +225,15 @@ public final class Replication implements AutoCloseable {
                     ResponseCode.SYSTEM_ERROR,
                     "this broker is a slave too, only a master can fetch its log");
         }
-        ReplicaLog mine = store.replicaLog();
-        List<RecordMark> marks = Marks.read(request.body().nioBuffer());
-        int shared = 0;
-        while (shared < marks.size() && !mine.has(marks.get(shared))) {
-            shared++;
+        if (header.masterEpoch() != epoch) { // the log of another term would cut the wrong records
+            throw new RequestRefused(
+                    ResponseCode.SYSTEM_ERROR,
+                    "this broker is the master of epoch '"
+                            + epoch
+                            + "', not '"
+                            + header.masterEpoch()
+                            + "' (0: without a controller)");
         }
-        boolean isEqual =
-                marks.isEmpty()
-                        ? header.logEnd() == mine.firstOffset()
-                        : shared == 0 && header.logEnd() <= store.offsets().max();
-        long ticket =
-                isEqual && header.isAtEnd()
-                        ? tickets.issue(
-                                new Tickets.Attached(
-                                        header.brokerId(), header.brokerAddr(), header.logEnd()))
-                        : AttachReplicaResponseHeader.NO_TICKET;
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS,
-                        null,
-                        new AttachReplicaResponseHeader(
-                                shared < marks.size() ? shared : AttachReplicaResponseHeader.NONE,
-                                mine.firstOffset(),
-                                store.offsets().max(),
-                                mine.fileBytes(),
-                                identity.haAddress(),
-                                ticket)));
     }
 
     List<HaStatus.Replica> status(long logEnd) {
@@ -236,6 +263,8 @@ public final class Replication implements AutoCloseable {
                 log.warn("the replication port can't be closed", e);
             }
         }
+        acceptor.close();
+        inSync.close();
         connections.forEach(ReplicaConnection::close);
     }
 }

@@ -1,14 +1,18 @@
 package io.apogeemq.broker.replication;
 
+import java.io.IOException;
+
 /**
- * Changes for which the broker closes its store and opens it again. They run later, on another
- * thread, and end the follower that asked for them.
+ * What a slave asks of the owner of its store. For the first two the store is closed and opened again:
+ * they run later, on another thread, and end the follower that asked for them.
  */
 public interface StoreChanges {
-
     /** Removes the end of the log, which the master does not have. */
     void truncate(long logEnd);
 
     /** Lets an empty log begin where the master's does. */
     void beginAt(long firstOffset);
+
+    /** The log and the tables have all that the master had when this slave connected. */
+    void caughtUp() throws IOException;
 }

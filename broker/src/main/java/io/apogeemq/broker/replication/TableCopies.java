@@ -1,23 +1,21 @@
 package io.apogeemq.broker.replication;
 
-import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.persist.JsonTable;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.common.concurrent.LoopThread;
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.remoting.protocol.replica.TableVersions;
 import io.apogeemq.store.MessageStore;
-import io.apogeemq.store.replica.EpochFile.Epoch;
 import io.apogeemq.store.replica.NextOffset;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,13 +23,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,50 +43,50 @@ public final class TableCopies implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** Large tables are copied less often: the copies take at most this part of the time. */
-    private static final int INTERVAL_PER_COPY = 20;
+    private static final Duration LINK_CHECK = Duration.ofMillis(50);
+
+    /** Large tables are copied less often: each byte is worth so long a pause. */
+    private static final long NANOS_PER_BYTE = 500;
 
     private final MessageStore store;
     private final Follower follower;
-    private final BrokerCalls calls;
-    private final PeerTables peerTables;
+
     private final TopicConfigs topics;
     private final GroupConfigs groups;
     private final ConsumerOffsets offsets;
     private final JsonTable<DelayOffsetTable> delayFile;
-    private final Optional<LogEpochs> epochs;
+    private final StoreChanges changes;
     private final Clock clock;
-    private final LoopThread thread;
-    private final CompletableFuture<Void> closing = new CompletableFuture<>();
+    private final Loop thread;
 
     // confined to ha-tables
     private DataVersion offsetsVersion = DataVersion.NONE;
     private DataVersion delayVersion = DataVersion.NONE;
-    private boolean hasCopied;
+    private MasterLink copiedOver; // null: nothing was copied yet
+    private long dueNanos;
     private boolean isFailing;
 
     public TableCopies(
             MessageStore store,
             Follower follower,
-            RemotingClient client,
             TopicConfigs topics,
             GroupConfigs groups,
             ConsumerOffsets offsets,
             JsonTable<DelayOffsetTable> delayFile,
-            Optional<LogEpochs> epochs,
-            Clock clock) {
+            StoreChanges changes,
+            Machine machine) {
         this.store = store;
         this.follower = follower;
-        this.calls = new BrokerCalls(client, TIMEOUT);
-        this.peerTables = new PeerTables(calls);
+
         this.topics = topics;
         this.groups = groups;
         this.offsets = offsets;
         this.delayFile = delayFile;
-        this.epochs = epochs;
-        this.clock = clock;
+        this.changes = changes;
+        this.clock = machine.clock();
+        this.dueNanos = clock.nanoTime();
         this.thread =
-                new LoopThread(
+                machine.loop(
                         "ha-tables",
                         this::turn,
                         e -> log.error("topics and offsets are no longer copied, restart", e));
@@ -103,65 +96,88 @@ public final class TableCopies implements AutoCloseable {
         thread.start();
     }
 
-    private long turn() throws InterruptedException {
-        if (!follower.isFollowing() || closing.isDone()) {
-            return INTERVAL.toNanos();
+    private long turn() {
+        MasterLink link = follower.link().filter(it -> !it.closed().isDone()).orElse(null);
+        boolean isDue = clock.nanoTime() - dueNanos >= 0 || link != copiedOver && !isFailing;
+        if (link != null && isDue) {
+            dueNanos = clock.nanoTime() + INTERVAL.toNanos();
+            copy(link);
         }
-        long begin = clock.nanoTime();
+        return LINK_CHECK.toNanos();
+    }
+
+    private void copy(MasterLink link) {
         try {
-            apply(fetch());
-            hasCopied = true;
+            ReplicaTables tables = fetch(link);
+            awaitLog(link, tables.logEnd());
+            apply(tables);
+            changes.caughtUp();
+            copiedOver = link;
             isFailing = false;
-        } catch (IOException | ExecutionException | TimeoutException | RuntimeException e) {
-            if (!isFailing && !closing.isDone()) {
+        } catch (IOException | RuntimeException e) {
+            if (!isFailing && !link.closed().isDone()) {
                 isFailing = true;
                 log.warn(
                         "topics and offsets of the master can't be copied, will retry why={}",
                         reason(e));
             }
         }
-        long took = clock.nanoTime() - begin;
-        return Math.max(INTERVAL.toNanos(), took * INTERVAL_PER_COPY);
     }
 
     private static String reason(Exception e) {
         return String.valueOf(e.getCause() == null ? e : e.getCause());
     }
 
-    private ReplicaTables fetch() throws IOException {
+    private ReplicaTables fetch(MasterLink link) throws IOException {
         TableVersions known =
-                new TableVersions(
-                        !hasCopied,
-                        topics.version(),
-                        groups.version(),
-                        offsetsVersion,
-                        delayVersion);
-        String master = follower.state().master().orElseThrow();
+                link == copiedOver
+                        ? new TableVersions(
+                                false,
+                                topics.version(),
+                                groups.version(),
+                                offsetsVersion,
+                                delayVersion)
+                        : new TableVersions(
+                                true,
+                                DataVersion.NONE,
+                                DataVersion.NONE,
+                                DataVersion.NONE,
+                                DataVersion.NONE);
+        String master = link.master().address();
+        BrokerCalls calls = link.calls(TIMEOUT);
         RemotingCommand request =
                 RemotingCommand.request(
                         RequestCode.COPY_TABLES, CommandHeader.EMPTY, known.toJson());
         RemotingCommand response = calls.call(master, request);
         try {
             if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-                return peerTables.fetch(master, known);
+                return new PeerTables(calls).fetch(master, known);
             }
             if (response.code() != ResponseCode.SUCCESS) {
                 throw new IllegalStateException(
                         "master '" + master + "' answers: " + response.remark());
             }
+            dueNanos += response.receivedBytes() * NANOS_PER_BYTE;
             return ReplicaTables.fromJson(response.bodyBytes());
         } finally {
             response.release();
         }
     }
 
-    private void apply(ReplicaTables tables)
-            throws InterruptedException, ExecutionException, TimeoutException {
-        await(store.flushed().reach(tables.logEnd()));
-        await(store.dispatched().reach(tables.logEnd()));
+    /** Over another link other records may come for the same offsets. */
+    private void awaitLog(MasterLink link, long logEnd) throws IOException {
+        clock.await(
+                CompletableFuture.anyOf(store.dispatched().reach(logEnd), link.closed()), TIMEOUT);
+        clock.await(CompletableFuture.anyOf(store.flush(), link.closed()), TIMEOUT);
+        if (link.closed().isDone()) {
+            throw new IOException("the connection to the master ended");
+        }
+    }
+
+    private void apply(ReplicaTables tables) {
         raiseNextOffsets(tables.nextOffsets());
         store.retention().followMaster(tables.logStart());
-        epochs.ifPresent(own -> own.copy(epochs(tables.epochs())));
+
         Map<String, Long> deleted = store.deletedTopics();
         tables.deletedTopics()
                 .forEach(
@@ -201,23 +217,9 @@ public final class TableCopies implements AutoCloseable {
         }
     }
 
-    private static List<Epoch> epochs(SortedMap<Integer, Long> starts) {
-        List<Epoch> epochs = new ArrayList<>();
-        starts.forEach((number, start) -> epochs.add(new Epoch(number, start)));
-        return epochs;
-    }
-
-    private void await(CompletableFuture<Void> reached)
-            throws InterruptedException, ExecutionException, TimeoutException {
-        CompletableFuture.anyOf(reached, closing).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        if (!reached.isDone()) {
-            throw new CancellationException("the broker is closing or changes its role");
-        }
-    }
-
+    /** Call after the follower is closed, which ends all waiting. */
     @Override
     public void close() {
-        closing.complete(null); // the log may never get where the last tables are
         thread.close();
     }
 }

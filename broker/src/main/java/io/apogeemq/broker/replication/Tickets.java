@@ -27,6 +27,7 @@ final class Tickets {
 
     /** Issues a ticket; the oldest unused one expires if there are too many. */
     synchronized long issue(Attached attached) {
+        open.values().removeIf(older -> older.id() == attached.id()); // its log may be shorter now
         if (open.size() == MAX_OPEN) {
             open.remove(open.keySet().iterator().next());
         }

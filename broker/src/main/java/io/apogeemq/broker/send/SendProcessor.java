@@ -67,6 +67,7 @@ public final class SendProcessor implements RequestProcessor {
     private final AckPolicy ackPolicy;
     private final Replicas replicas;
     private final SendReply replies;
+    private final Clock clock;
     private final HostAddress storeHost;
     private final PlainMessages plainMessages;
     private final ThreadLocal<SendScratch> scratch;
@@ -87,7 +88,8 @@ public final class SendProcessor implements RequestProcessor {
             LongToIntFunction timersInSecond,
             AckPolicy ackPolicy,
             Replicas replicas,
-            Executor admin) {
+            Executor admin,
+            Clock clock) {
         InetAddress ip = identity.inetAddress();
         this.config = config;
         this.store = store;
@@ -99,19 +101,20 @@ public final class SendProcessor implements RequestProcessor {
         this.timersInSecond = timersInSecond;
         this.brokerName = identity.brokerName();
         this.admin = admin;
+        this.clock = clock;
         this.checks = new MessageChecks(identity, live);
         this.ackPolicy = ackPolicy;
         this.replicas = replicas;
         this.replies = new SendReply(config, ip.getAddress(), identity.port());
         this.storeHost = HostAddress.of(ip.getAddress(), identity.port());
         PropertyNames names = new PropertyNames();
-        DeliveryTime deliveryTime = new DeliveryTime(Clock.SYSTEM);
+        DeliveryTime deliveryTime = new DeliveryTime(clock);
         this.plainMessages = new PlainMessages(names, deliveryTime);
         UniqueKeys uniqueKeys =
                 new UniqueKeys(
                         ip,
                         ProcessHandle.current().pid(),
-                        Clock.SYSTEM,
+                        clock,
                         ZoneId.systemDefault(),
                         () -> ThreadLocalRandom.current().nextInt());
         byte[] suffix =
@@ -288,7 +291,7 @@ public final class SendProcessor implements RequestProcessor {
         if (due == NOW || TopicName.isDeadLetter(topic)) {
             return NOW;
         }
-        long delay = due - Clock.SYSTEM.millis();
+        long delay = due - clock.millis();
         if (delay > config.longestDelay().toMillis()) {
             throw IllegalMessage.dueTooLate(delay, config.longestDelay());
         }

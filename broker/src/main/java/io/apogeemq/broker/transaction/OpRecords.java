@@ -2,6 +2,7 @@ package io.apogeemq.broker.transaction;
 
 import io.apogeemq.broker.delay.TimedWork;
 import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
@@ -50,6 +51,7 @@ final class OpRecords implements TimedWork, AutoCloseable {
     private final MessageStore store;
     private final ConsumerOffsets offsets;
     private final HostAddress storeHost;
+    private final Clock clock;
     private final AppendReceipt receipt = new AppendReceipt();
 
     /** Op records that name half messages which a start would read. */
@@ -66,11 +68,13 @@ final class OpRecords implements TimedWork, AutoCloseable {
             HalfMessages halves,
             MessageStore store,
             ConsumerOffsets offsets,
-            HostAddress storeHost) {
+            HostAddress storeHost,
+            Clock clock) {
         this.halves = halves;
         this.store = store;
         this.offsets = offsets;
         this.storeHost = storeHost;
+        this.clock = clock;
         this.nextOp = store.nextOffset(TopicName.TRANSACTION_OP, 0);
     }
 
@@ -158,7 +162,7 @@ final class OpRecords implements TimedWork, AutoCloseable {
     public void close() {
         try {
             for (int i = 0; i < MOST_RUNS_AT_CLOSE && run() != UNTIL_WOKEN; i++) {
-                store.flushed().reach(store.offsets().max(), CLOSE_TIMEOUT).join();
+                clock.await(store.flush(), CLOSE_TIMEOUT);
             }
         } catch (CompletionException e) {
             log.warn("ends of transactions not recorded, the next start looks for them", e);

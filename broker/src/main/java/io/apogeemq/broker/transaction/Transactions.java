@@ -58,7 +58,8 @@ public final class Transactions implements AutoCloseable {
                         halves,
                         store,
                         offsets,
-                        HostAddress.of(identity.inetAddress().getAddress(), identity.port()));
+                        HostAddress.of(identity.inetAddress().getAddress(), identity.port()),
+                        broker.clock);
         new HalfRecovery(store, offsets, halves, opRecords).run(copiedBelow);
         TimerThread.Task recording = timer.add("op records", opRecords);
         HalfEnding ending =

@@ -2,8 +2,9 @@ package io.apogeemq.broker.failover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.remoting.protocol.replica.BrokerEpochs;
 import io.apogeemq.store.file.StoreFiles;
-import io.apogeemq.store.replica.EpochFile.Epoch;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ class LogEpochsTest {
     @TempDir private Path root;
 
     @Test
-    void aLogHasTheEpochThatItsEndHasReached() {
+    void aLogHasTheEpochThatItsEndHasReached() throws IOException {
         LogEpochs epochs = open();
         assertEquals(0, epochs.at(100));
 
@@ -26,30 +27,32 @@ class LogEpochsTest {
     }
 
     @Test
-    void anEpochBeginsAgainAfterAnInterruptedStart() {
+    void anEpochBeginsAgainAfterAnInterruptedStart() throws IOException {
         LogEpochs epochs = open();
         epochs.begin(1, 0);
         epochs.begin(2, 50);
 
-        epochs.begin(2, 50);
+        epochs.begin(2, 60);
 
-        assertEquals(List.of(new Epoch(1, 0), new Epoch(2, 50)), epochs.all());
+        assertEquals(1, epochs.at(59));
+        assertEquals(2, epochs.at(60));
     }
 
     @Test
-    void aReplicaTakesOverTheEpochsOfItsMaster() {
+    void aReplicaTakesOverTheEpochsOfItsMaster() throws IOException {
         LogEpochs epochs = open();
         epochs.begin(1, 0);
         epochs.begin(2, 50);
         epochs.begin(3, 70);
-        List<Epoch> ofMaster = List.of(new Epoch(1, 0), new Epoch(2, 50), new Epoch(4, 60));
+        List<BrokerEpochs.Epoch> ofMaster =
+                List.of(
+                        new BrokerEpochs.Epoch(1, 0, 60),
+                        new BrokerEpochs.Epoch(4, 60, BrokerEpochs.OPEN));
 
-        epochs.copy(ofMaster);
+        epochs.copy(new BrokerEpochs("cluster", "group", 0, 100, ofMaster));
 
-        assertEquals(ofMaster, epochs.all());
-        assertEquals(ofMaster, open().all());
-        epochs.copy(List.of());
-        assertEquals(List.of(), open().all());
+        assertEquals(1, epochs.at(59));
+        assertEquals(4, open().at(70));
     }
 
     private LogEpochs open() {

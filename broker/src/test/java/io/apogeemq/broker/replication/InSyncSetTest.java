@@ -10,6 +10,9 @@ import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreFixture;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -129,13 +132,13 @@ class InSyncSetTest {
         long end = append();
         assertEquals(before, store.confirmed().value());
         assertFalse(set.have(end));
-        assertEquals(Set.of(2L), set.wanted()); // it may come back
+        assertEquals(Set.of(2L), set.propose()); // it may come back
 
         clock.advance(ReplicationConfig.SILENCE);
-        assertEquals(Set.of(), set.wanted());
+        assertEquals(Set.of(), set.propose());
         assertFalse(set.have(end));
 
-        set.hold(Set.of(), Set.of());
+        set.grant(Set.of());
         assertEquals(end, store.confirmed().value());
         assertTrue(set.have(end));
     }
@@ -164,10 +167,52 @@ class InSyncSetTest {
 
         replica.reported(first);
         assertEquals(1, set.size());
-        assertEquals(Set.of(), set.wanted());
+        assertEquals(Set.of(), set.propose());
 
         replica.reported(second);
-        assertEquals(Set.of(1L), set.wanted());
+        assertEquals(Set.of(1L), set.propose());
+    }
+
+    @Test
+    void aReplicaThatIsAlwaysAFewReportsBehindStays() {
+        InSyncSet set = configured(1, false);
+        InSyncSet.Replica replica = joined(set, 1);
+        Deque<Long> underWay = new ArrayDeque<>(List.of(append(), append(), append()));
+
+        for (int i = 0; i < 50; i++) {
+            clock.advance(MAX_LAG.dividedBy(20));
+            underWay.add(append());
+            replica.reported(underWay.remove());
+            set.expire();
+
+            assertTrue(replica.isInSync());
+        }
+    }
+
+    @Test
+    void aReplicaIsWaitedForOnceItIsProposed() {
+        InSyncSet set = elected(Set.of());
+        InSyncSet.Replica replica = joined(set, 1);
+
+        assertEquals(Set.of(1L), set.propose());
+        set.remove(replica, "closed");
+
+        assertFalse(set.have(append()));
+    }
+
+    @Test
+    void aReportFromTheMiddleOfARecordShowsNothingOfIt() {
+        InSyncSet.Replica replica = joined(configured(1, false), 1);
+        long first = append();
+        long second = append();
+
+        replica.reported(second - 1); // as RocketMQ's slaves may
+        store.dispatched().reach(first).join();
+        assertEquals(1, store.maxOffset("t", 0));
+
+        replica.reported(second);
+        store.dispatched().reach(second).join();
+        assertEquals(2, store.maxOffset("t", 0));
     }
 
     private InSyncSet.Replica joined(InSyncSet set, long id) {
@@ -187,7 +232,7 @@ class InSyncSetTest {
     }
 
     private InSyncSet elected(Set<Long> others) {
-        return set(1, false, new Leadership(1, others, () -> hasLease));
+        return set(1, false, new Leadership(1, others, () -> hasLease, () -> {}));
     }
 
     private InSyncSet set(int minCopies, boolean mayDegrade, Leadership leadership) {
@@ -195,6 +240,7 @@ class InSyncSetTest {
                 new ReplicationConfig(true, 1, minCopies, mayDegrade, MAX_LAG),
                 leadership,
                 store,
+                address -> false,
                 clock);
     }
 }

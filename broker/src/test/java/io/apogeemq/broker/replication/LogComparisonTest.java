@@ -1,6 +1,7 @@
 package io.apogeemq.broker.replication;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A replica finds the record from which on its log is another one than its master's. */
 class LogComparisonTest {
-    private static final int MOST_REQUESTS = 6;
+    private static final int MOST_REQUESTS = 7;
 
     @TempDir private Path root;
 
@@ -80,6 +81,29 @@ class LogComparisonTest {
         assertInstanceOf(LogComparison.Result.Foreign.class, compare());
     }
 
+    @Test
+    void aShortLogIsCutBehindItsFirstRecord() throws IOException {
+        StoreFixture.append(master, "t", 0, "shared");
+        copy();
+        replica.lead();
+        StoreFixture.append(replica, "t", 0, "not shared");
+
+        assertEquals(new LogComparison.Result.Truncate(master.offsets().max()), compare());
+    }
+
+    @Test
+    void aLogThatEndsWithAFillerIsNoPrefixOfOneWithMoreRecords() throws IOException {
+        append(master, 1);
+        RecordMark last = master.replicaLog().lastRecord(Long.MAX_VALUE).orElseThrow();
+        int fileEnd = master.replicaLog().fileBytes();
+        while (master.offsets().max() < fileEnd) {
+            append(master, 1);
+        }
+
+        assertTrue(master.replicaLog().continues(last, last.endOffset()));
+        assertFalse(master.replicaLog().continues(last, fileEnd));
+    }
+
     private void append(MessageStore store, int messages) {
         for (int i = 0; i < messages; i++) {
             StoreFixture.append(store, "t", random.nextInt(4), "x".repeat(random.nextInt(3000)));
@@ -97,7 +121,8 @@ class LogComparisonTest {
     }
 
     private LogComparison.Result compare() throws IOException {
-        return new LogComparison(replica.replicaLog(), replica.offsets().max(), this::answer).run();
+        return new LogComparison(replica.replicaLog(), replica.offsets().max(), false, this::answer)
+                .run();
     }
 
     private AttachReplicaResponseHeader answer(List<RecordMark> newestFirst, boolean isAtEnd) {

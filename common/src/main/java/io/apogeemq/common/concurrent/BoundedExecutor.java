@@ -2,7 +2,6 @@ package io.apogeemq.common.concurrent;
 
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * <p>Threads: safe for any thread. Errors: a rejected task makes {@link #tryExecute} return false
  * and {@link #execute} throw {@link RejectedExecutionException}; a task that throws is logged.
  */
-public final class BoundedExecutor implements Executor, AutoCloseable {
+public final class BoundedExecutor implements Workers {
     private static final Logger log = LoggerFactory.getLogger(BoundedExecutor.class);
     private static final Duration IDLE_THREAD_LIFE = Duration.ofMinutes(1);
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
@@ -48,7 +47,7 @@ public final class BoundedExecutor implements Executor, AutoCloseable {
         return thread;
     }
 
-    /** Returns false if the task was rejected: the queue is full, or the executor closed. */
+    @Override
     public boolean tryExecute(Runnable task) {
         try {
             pool.execute(() -> runLogged(task));

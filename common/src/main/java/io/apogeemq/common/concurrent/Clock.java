@@ -1,5 +1,10 @@
 package io.apogeemq.common.concurrent;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+
 /**
  * Source of time: wall-clock time for what is stored and sent, a monotonic counter for durations.
  *
@@ -26,4 +31,22 @@ public interface Clock {
 
     /** Monotonic nanoseconds; only differences are meaningful. */
     long nanoTime();
+
+    /**
+     * Waits for a result, as long as this clock says.
+     *
+     * @throws CompletionException with the failure, or with a {@code TimeoutException}
+     */
+    default <T> T await(CompletableFuture<T> result, Duration timeout) {
+        return result.copy().orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).join();
+    }
+
+    /** Waits until work has ended, well or not, or the time is over. */
+    default void awaitEnd(CompletableFuture<?> work, Duration timeout) {
+        try {
+            await(work, timeout);
+        } catch (CompletionException e) {
+            // The caller goes on in any case.
+        }
+    }
 }

@@ -14,7 +14,7 @@ import static io.apogeemq.remoting.code.RequestCode.GET_CONTROLLER_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.RAFT_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_CONTROLLER_CONFIG;
 
-import io.apogeemq.namesrv.controller.raft.RaftNode;
+import io.apogeemq.namesrv.controller.raft.Consensus;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RequestProcessor;
 import java.util.concurrent.Executor;
@@ -27,7 +27,7 @@ import java.util.concurrent.Executor;
  */
 record ControllerRequests(
         GroupProcessor groups,
-        RaftNode raft,
+        Consensus raft,
         RequestProcessor getConfig,
         RequestProcessor updateConfig) {
 

@@ -2,20 +2,19 @@ package io.apogeemq.namesrv.controller;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.common.concurrent.BoundedExecutor;
-import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.namesrv.controller.raft.Consensus;
 import io.apogeemq.namesrv.controller.raft.RaftNode;
-import io.apogeemq.remoting.client.ClientConfig;
-import io.apogeemq.remoting.client.RemotingClient;
-import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.PortUnavailable;
-import io.apogeemq.remoting.server.ProcessorTable;
-import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +31,8 @@ public final class ControllerServer implements AutoCloseable {
     private static final int MAX_QUEUED = 4096;
 
     private final ControllerConfig config;
-    private final EventLoops loops;
+    private final Machine machine;
+    private final Function<Caller, Consensus> consensus;
     private final RequestProcessor getConfig;
     private final RequestProcessor updateConfig;
     private final Deque<AutoCloseable> started = new ArrayDeque<>(); // last first
@@ -46,8 +46,28 @@ public final class ControllerServer implements AutoCloseable {
             EventLoops loops,
             RequestProcessor getConfig,
             RequestProcessor updateConfig) {
+        this(
+                config,
+                Machine.of(loops),
+                client -> new RaftNode(config.raft(), client),
+                getConfig,
+                updateConfig);
+    }
+
+    /**
+     * A controller on another machine, such as a simulated one.
+     *
+     * @param consensus opens this member of the group
+     */
+    public ControllerServer(
+            ControllerConfig config,
+            Machine machine,
+            Function<Caller, Consensus> consensus,
+            RequestProcessor getConfig,
+            RequestProcessor updateConfig) {
         this.config = requireNonNull(config, "config");
-        this.loops = requireNonNull(loops, "loops");
+        this.machine = requireNonNull(machine, "machine");
+        this.consensus = requireNonNull(consensus, "consensus");
         this.getConfig = requireNonNull(getConfig, "getConfig");
         this.updateConfig = requireNonNull(updateConfig, "updateConfig");
     }
@@ -68,18 +88,13 @@ public final class ControllerServer implements AutoCloseable {
     }
 
     private void startParts() {
-        RemotingClient client =
-                part(
-                        new RemotingClient(
-                                ClientConfig.DEFAULT,
-                                loops,
-                                ProcessorTable.NONE,
-                                ConnectionListener.NONE));
-        BoundedExecutor raftCalls = part(new BoundedExecutor("raft", RAFT_THREADS, MAX_QUEUED));
-        RaftNode raft = part(new RaftNode(config.raft(), client));
-        BoundedExecutor commands =
-                part(new BoundedExecutor("commands", COMMAND_THREADS, MAX_QUEUED));
-        Heartbeats heartbeats = new Heartbeats(Clock.SYSTEM);
+        Caller client = part(machine.client());
+        Workers raftCalls = part(machine.workers("raft", RAFT_THREADS, MAX_QUEUED));
+        Consensus raft = part(consensus.apply(client));
+        Workers commands = part(machine.workers("commands", COMMAND_THREADS, MAX_QUEUED));
+        ScheduledExecutorService timer = machine.scheduler("scheduler");
+        started.push(timer::shutdownNow);
+        Heartbeats heartbeats = new Heartbeats(machine.clock());
         Elections elections =
                 part(
                         new Elections(
@@ -87,15 +102,14 @@ public final class ControllerServer implements AutoCloseable {
                                 heartbeats,
                                 new RoleNotices(client, commands),
                                 config.allowsUnclean(),
-                                Clock.SYSTEM));
+                                machine));
         ControllerRequests requests =
                 new ControllerRequests(
-                        new GroupProcessor(config.raft(), raft, heartbeats, elections, commands),
+                        new GroupProcessor(config.raft(), raft, heartbeats, elections, timer),
                         raft,
                         getConfig,
                         updateConfig);
-        part(new RemotingServer(
-                        config.server(), loops, requests.table(commands, raftCalls), elections))
+        part(machine.server(config.server(), requests.table(commands, raftCalls), elections))
                 .start();
         raft.start(elections);
         elections.start();

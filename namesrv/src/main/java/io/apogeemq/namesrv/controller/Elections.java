@@ -1,16 +1,17 @@
 package io.apogeemq.namesrv.controller;
 
 import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.common.concurrent.LoopThread;
+import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.namesrv.controller.model.Answer;
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.namesrv.controller.model.Command;
 import io.apogeemq.namesrv.controller.model.ControllerState;
 import io.apogeemq.namesrv.controller.model.Decision;
 import io.apogeemq.namesrv.controller.model.ElectMaster;
+import io.apogeemq.namesrv.controller.raft.Consensus;
 import io.apogeemq.namesrv.controller.raft.RaftListener;
-import io.apogeemq.namesrv.controller.raft.RaftNode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
@@ -35,13 +36,13 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
     private static final Logger log = LoggerFactory.getLogger(Elections.class);
     private static final long SCAN_NANOS = Duration.ofMillis(200).toNanos();
 
-    private final RaftNode raft;
+    private final Consensus raft;
     private final Heartbeats heartbeats;
     private final RoleNotices notices;
-    private final PortProbe probe = new PortProbe();
+    private final PortProbe probe;
     private final BooleanSupplier allowsUnclean;
     private final Clock clock;
-    private final LoopThread loop;
+    private final Loop loop;
 
     /** Number of elections under way, by broker name. */
     private final Map<String, Integer> running = new ConcurrentHashMap<>();
@@ -53,19 +54,20 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
     private volatile long leadingSinceNanos; // written by: Ratis' threads
 
     Elections(
-            RaftNode raft,
+            Consensus raft,
             Heartbeats heartbeats,
             RoleNotices notices,
             BooleanSupplier allowsUnclean,
-            Clock clock) {
+            Machine machine) {
         this.raft = raft;
         this.heartbeats = heartbeats;
         this.notices = notices;
         this.allowsUnclean = allowsUnclean;
-        this.clock = clock;
+        this.probe = new PortProbe(machine);
+        this.clock = machine.clock();
         this.leadingSinceNanos = clock.nanoTime();
         this.loop =
-                new LoopThread(
+                machine.loop(
                         "controller",
                         this::turn,
                         failure -> log.error("no master is elected any more", failure));
@@ -149,7 +151,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
                 address,
                 () -> {
                     if (heartbeats.checkEnd(
-                            group.name(), group.master(), () -> PortProbe.isRefused(address))) {
+                            group.name(), group.master(), () -> probe.isRefused(address))) {
                         loop.wake();
                     }
                 });
@@ -167,7 +169,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
         if (!group.inSync().contains(wanted)) {
             for (long id : group.inSync()) {
                 String address = group.address(id);
-                if (heartbeats.checkEnd(group.name(), id, () -> PortProbe.isRefused(address))) {
+                if (heartbeats.checkEnd(group.name(), id, () -> probe.isRefused(address))) {
                     stopped.add(id);
                 }
             }

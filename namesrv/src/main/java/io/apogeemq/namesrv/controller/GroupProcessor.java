@@ -7,8 +7,8 @@ import io.apogeemq.namesrv.controller.model.ChangeInSyncSet;
 import io.apogeemq.namesrv.controller.model.ControllerState;
 import io.apogeemq.namesrv.controller.model.RegisterBroker;
 import io.apogeemq.namesrv.controller.model.RemoveBrokers;
+import io.apogeemq.namesrv.controller.raft.Consensus;
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
-import io.apogeemq.namesrv.controller.raft.RaftNode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -37,7 +37,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -59,22 +59,22 @@ final class GroupProcessor {
     private static final int MAX_PORT = 65_535;
 
     private final RaftConfig config;
-    private final RaftNode raft;
+    private final Consensus raft;
     private final Heartbeats heartbeats;
     private final Elections elections;
-    private final Executor commands;
+    private final ScheduledExecutorService timer;
 
     GroupProcessor(
             RaftConfig config,
-            RaftNode raft,
+            Consensus raft,
             Heartbeats heartbeats,
             Elections elections,
-            Executor commands) {
+            ScheduledExecutorService timer) {
         this.config = config;
         this.raft = raft;
         this.heartbeats = heartbeats;
         this.elections = elections;
-        this.commands = commands;
+        this.timer = timer;
     }
 
     /** BROKER_HEARTBEAT (904). The response renews the lease of the master that it names. */
@@ -95,7 +95,7 @@ final class GroupProcessor {
                     succeed(
                             reply,
                             isDecided ? GroupAnswers.master(group.get()) : MasterHeader.NONE,
-                            null);
+                            isDecided ? GroupAnswers.inSync(group.get()) : null);
                 });
     }
 
@@ -204,9 +204,10 @@ final class GroupProcessor {
      */
     private void electBest(BrokerGroup group, long asking, Reply reply, int checksLeft) {
         if (checksLeft > 0 && heartbeats.isFirstAwaited(group.name(), asking)) {
-            CompletableFuture.delayedExecutor(
-                            HEARTBEAT_CHECK_MILLIS, TimeUnit.MILLISECONDS, commands)
-                    .execute(() -> electBest(group, asking, reply, checksLeft - 1));
+            timer.schedule(
+                    () -> electBest(group, asking, reply, checksLeft - 1),
+                    HEARTBEAT_CHECK_MILLIS,
+                    TimeUnit.MILLISECONDS);
         } else {
             answerElection(reply, group, elections.electBest(group));
         }

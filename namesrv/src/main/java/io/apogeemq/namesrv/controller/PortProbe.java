@@ -1,10 +1,8 @@
 package io.apogeemq.namesrv.controller;
 
-import io.apogeemq.common.concurrent.BoundedExecutor;
-import java.io.IOException;
-import java.net.ConnectException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
+import io.apogeemq.common.concurrent.Workers;
+import io.apogeemq.remoting.machine.Machine;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -15,12 +13,18 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Threads: safe for any thread; the checks run on threads of their own, since they block.
  */
 final class PortProbe implements AutoCloseable {
-    private static final int TIMEOUT_MILLIS = 500;
+    private static final Duration TIMEOUT = Duration.ofMillis(500);
     private static final int THREADS = 4;
     private static final int MAX_QUEUED = 1024;
 
-    private final BoundedExecutor threads = new BoundedExecutor("probe", THREADS, MAX_QUEUED);
+    private final Machine machine;
+    private final Workers threads;
     private final Set<String> running = ConcurrentHashMap.newKeySet();
+
+    PortProbe(Machine machine) {
+        this.machine = machine;
+        this.threads = machine.workers("probe", THREADS, MAX_QUEUED);
+    }
 
     /** Runs a check in the background, unless one for this address is running already. */
     void run(String address, Runnable check) {
@@ -42,23 +46,8 @@ final class PortProbe implements AutoCloseable {
     }
 
     /** Blocks for up to half a second. */
-    static boolean isRefused(String address) {
-        int colon = address.lastIndexOf(':');
-        if (colon < 0) {
-            return false;
-        }
-        try (Socket socket = new Socket()) {
-            socket.connect(
-                    new InetSocketAddress(
-                            address.substring(0, colon),
-                            Integer.parseInt(address.substring(colon + 1))),
-                    TIMEOUT_MILLIS);
-            return false;
-        } catch (ConnectException e) {
-            return true;
-        } catch (IOException | IllegalArgumentException e) {
-            return false; // timed out, no route, unknown host
-        }
+    boolean isRefused(String address) {
+        return machine.isRefused(address, TIMEOUT);
     }
 
     @Override

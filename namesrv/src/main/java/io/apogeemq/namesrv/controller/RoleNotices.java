@@ -1,9 +1,9 @@
 package io.apogeemq.namesrv.controller;
 
-import io.apogeemq.common.concurrent.BoundedExecutor;
+import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.namesrv.controller.model.Member;
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 
@@ -14,13 +14,13 @@ import io.apogeemq.remoting.command.RemotingCommand;
  * <p>Threads: safe for any thread.
  */
 final class RoleNotices {
-    private final RemotingClient client;
-    private final BoundedExecutor executor;
+    private final Caller client;
+    private final Workers executor;
 
     /**
      * @param executor sends the notices
      */
-    RoleNotices(RemotingClient client, BoundedExecutor executor) {
+    RoleNotices(Caller client, Workers executor) {
         this.client = client;
         this.executor = executor;
     }

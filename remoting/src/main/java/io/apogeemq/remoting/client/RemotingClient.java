@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Threads: safe for any thread. Futures complete on an io thread: callbacks must not block.
  */
-public final class RemotingClient implements AutoCloseable {
+public final class RemotingClient implements Caller {
     private final EventLoops loops;
     private final ConnectionPool connections;
     private final SilentPeers silentPeers;
@@ -61,6 +61,7 @@ public final class RemotingClient implements AutoCloseable {
      * @param address {@code host:port}
      * @throws IllegalArgumentException if the address has another form
      */
+    @Override
     public CompletableFuture<RemotingCommand> call(
             String address, RemotingCommand request, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
@@ -92,6 +93,7 @@ public final class RemotingClient implements AutoCloseable {
     }
 
     /** Sends a one-way request; silently dropped if the server can't be reached. */
+    @Override
     public void oneway(String address, RemotingCommand request) {
         ChannelConnection open = connections.openConnection(address);
         if (open != null) {

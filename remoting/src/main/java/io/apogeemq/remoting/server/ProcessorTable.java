@@ -24,17 +24,17 @@ public final class ProcessorTable {
     }
 
     /** The route of a request code, or null if it is unsupported. */
-    Route route(int requestCode) {
+    public Route route(int requestCode) {
         return routes.get(requestCode);
     }
 
     /** Publishes the work staged on this io thread, see {@link Builder#beforeAnswers}. */
-    void publish() {
+    public void publish() {
         publish.run();
     }
 
     /** A processor and its executor; null for the io thread. */
-    record Route(RequestProcessor processor, Executor executor) {}
+    public record Route(RequestProcessor processor, Executor executor) {}
 
     /** Builds a table; each code can be registered once. */
     public static final class Builder {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threads: the io threads of the given {@link EventLoops}; start and close from one thread.
  */
-public final class RemotingServer implements AutoCloseable {
+public final class RemotingServer implements Server {
     private static final Logger log = LoggerFactory.getLogger(RemotingServer.class);
     private static final long DRAIN_CHECK_NANOS = Duration.ofMillis(2).toNanos();
 
@@ -52,6 +52,7 @@ public final class RemotingServer implements AutoCloseable {
      *
      * @throws PortUnavailable if a port can't be bound; the server then listens on none
      */
+    @Override
     public void start() {
         for (int port : config.ports()) {
             ChannelFuture bound =
@@ -99,6 +100,7 @@ public final class RemotingServer implements AutoCloseable {
     /**
      * Rejects new connections and requests, and waits up to {@code timeout} for requests in flight.
      */
+    @Override
     public void drain(Duration timeout) {
         stopListening();
         dispatcher.drain();

@@ -32,6 +32,7 @@ public final class FlushThread implements AutoCloseable {
     private final LongAdder forces = new LongAdder();
     private final LongAdder forceNanos = new LongAdder();
 
+    private volatile boolean isHurried;
     private boolean failed; // confined to the flush thread
     private long nextLookNanos; // confined to the flush thread
 
@@ -76,15 +77,22 @@ public final class FlushThread implements AutoCloseable {
         thread.wake();
     }
 
+    /** Flushes soon, without waiting for the interval. */
+    public void hurry() {
+        isHurried = true;
+        thread.wake();
+    }
+
     private long syncTurn() {
         return forceUpTo(commitLog.writtenOffset()) ? 0 : Loop.UNTIL_WOKEN;
     }
 
     private long asyncTurn() {
         long now = clock.nanoTime();
-        if (now - nextLookNanos < 0) {
+        if (now - nextLookNanos < 0 && !isHurried) {
             return nextLookNanos - now;
         }
+        isHurried = false;
         nextLookNanos = now + config.interval().toNanos();
         forceUpTo(commitLog.writtenOffset());
         return config.interval().toNanos();

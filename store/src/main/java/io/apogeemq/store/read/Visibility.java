@@ -12,7 +12,8 @@ import io.apogeemq.store.commitlog.CommitLog;
  * </pre>
  *
  * The dispatch never passes the confirmed offset, so every message in a queue is stable: visible =
- * min(dispatched, confirmed) = dispatched.
+ * min(dispatched, confirmed) = dispatched. The exception is a tail that is only <em>assumed</em> to be
+ * confirmed: the broker shows nothing while there is one.
  *
  * <p>Threads: safe for any thread.
  */
@@ -23,6 +24,7 @@ public final class Visibility {
     private final boolean waitsForDisk;
     private final OffsetWatermark confirmed;
     private volatile long bound = Long.MAX_VALUE;
+    private volatile long assumedBelow; // 0: nothing is assumed
 
     public Visibility(CommitLog commitLog, OffsetWatermark flushed, boolean waitsForDisk) {
         this.commitLog = commitLog;
@@ -46,10 +48,23 @@ public final class Visibility {
         return confirmed;
     }
 
-    /** Limits the confirmed offset, which still never goes back. */
-    public void confirmUpTo(long limit) {
+    /** Limits the confirmed offset from the next {@link #update} on; it still never goes back. */
+    public void limit(long limit) {
         bound = limit;
-        update();
+        if (assumedBelow != 0 && limit >= assumedBelow) {
+            assumedBelow = 0;
+        }
+    }
+
+    /** Sets the limit to the end of the log, before replication has confirmed that much. */
+    public void assumeConfirmed() {
+        assumedBelow = commitLog.writtenOffset();
+        bound = assumedBelow;
+    }
+
+    /** Whether replication has yet to confirm what was assumed. */
+    public boolean isAssumed() {
+        return assumedBelow != 0;
     }
 
     /** The persisted offset may have moved. Hot. */

@@ -1,5 +1,6 @@
 package io.apogeemq.store.recovery;
 
+import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.store.StoreConfig;
 import io.apogeemq.store.StoreException;
 import io.apogeemq.store.checkpoint.AbortMarker;
@@ -34,6 +35,36 @@ public final class ClosedStore {
         this.config = config;
         this.files = files;
         this.layout = new StoreLayout(config.rootDir(), config.commitLogDir());
+    }
+
+    /** Whether the machine went down while this store was open. False for RocketMQ's stores. */
+    public boolean hadPowerCut() throws IOException {
+        String bootId = new AbortMarker(files, layout.abortFile()).bootId();
+        return hasCrashed() && (bootId.isEmpty() || !bootId.equals(files.bootId()));
+    }
+
+    private boolean hasCrashed() throws IOException {
+        return files.exists(layout.abortFile())
+                && StoreCheckpoint.read(files, layout.checkpointFile()).found().isOurs();
+    }
+
+    /** Whether the last crash has left records behind others that are missing. */
+    public boolean hasHole() throws IOException {
+        if (!hasCrashed()) {
+            return false;
+        }
+        LogWalk.Range rest =
+                new LogWalk.Range(
+                        wholeBelow(), Long.MAX_VALUE, false, LogWalk.Range.ALL.zerosAtEnd());
+        List<LogFile> log = LogFile.of(files, layout.commitLogDir());
+        try (LogWalk walk =
+                new LogWalk(files, log, rest, new RecordScanner(), stale -> false, bytes -> {})) {
+            LogWalk.Step step = walk.next();
+            while (step == LogWalk.Step.RECORD || step == LogWalk.Step.SEARCHING) {
+                step = walk.next();
+            }
+            return step != LogWalk.Step.END;
+        }
     }
 
     /**
@@ -82,6 +113,25 @@ public final class ClosedStore {
             cut(log, logEnd);
         } finally {
             lock.close();
+        }
+    }
+
+    /** Deletes the timer files. A master restores them from the log. */
+    public void dropTimers() throws IOException {
+        files.delete(new AtomicFile(layout.timerCheckFile()).backupPath());
+        files.delete(layout.timerCheckFile());
+        files.delete(layout.timerWheelFile());
+        for (Path file : files.listFiles(layout.timerLogDir())) {
+            files.delete(file);
+        }
+        for (Path directory :
+                List.of(
+                        layout.timerCheckFile().getParent(),
+                        layout.timerLogDir(),
+                        layout.rootDir())) {
+            if (files.exists(directory)) {
+                files.forceDirectory(directory);
+            }
         }
     }
 

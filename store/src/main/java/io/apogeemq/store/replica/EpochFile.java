@@ -51,36 +51,16 @@ public final class EpochFile {
         return epochs;
     }
 
-    /**
-     * Adds an epoch, durably. An older one that begins at the same offset had no records: it is
-     * replaced.
-     *
-     * @throws IllegalArgumentException if it does not follow the last one
-     */
+    /** Adds an epoch, durably. It replaces those that don't come before it by number and offset. */
     public void add(Epoch next) throws IOException {
         List<Epoch> all = new ArrayList<>(epochs);
-        if (!all.isEmpty()) {
-            Epoch last = all.get(all.size() - 1);
-            if (next.number() <= last.number() || next.startOffset() < last.startOffset()) {
-                throw new IllegalArgumentException(next + " does not follow " + last);
-            }
-            if (next.startOffset() == last.startOffset()) {
-                all.remove(all.size() - 1);
-            }
-        }
+        all.removeIf(it -> it.number() >= next.number() || it.startOffset() >= next.startOffset());
         all.add(next);
         replace(all.subList(Math.max(0, all.size() - MAX_ENTRIES), all.size()));
     }
 
-    /** Removes the epochs that begin at an offset or behind, durably. */
-    public void truncate(long fromOffset) throws IOException {
-        List<Epoch> kept = epochs.stream().filter(e -> e.startOffset() < fromOffset).toList();
-        if (kept.size() < epochs.size()) {
-            replace(kept);
-        }
-    }
-
-    private void replace(List<Epoch> all) throws IOException {
+    /** Replaces all epochs, durably. */
+    public void replace(List<Epoch> all) throws IOException {
         StringBuilder lines = new StringBuilder();
         for (Epoch epoch : all) {
             lines.append(epoch.number()).append('-').append(epoch.startOffset()).append('\n');

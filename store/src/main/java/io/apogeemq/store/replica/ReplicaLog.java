@@ -190,6 +190,14 @@ public final class ReplicaLog {
         }
     }
 
+    /**
+     * Whether another log that has this last record and this end is a prefix of this one. It may end
+     * with a filler where this one has more records.
+     */
+    public boolean continues(RecordMark last, long end) {
+        return end <= commitLog.writtenOffset() && lastRecord(end).equals(Optional.of(last));
+    }
+
     private static int crcOf(ByteBuffer bytes) {
         CRC32 crc = new CRC32();
         crc.update(bytes);

@@ -53,6 +53,7 @@ public final class SimulatedDisk implements StoreFiles {
     private long cutAt = NEVER;
     private boolean off;
     private boolean isFull;
+    private boolean isFailing;
     private boolean writesBack = true;
     private Predicate<Path> lostForces = path -> false;
     private Predicate<Path> lostDirectoryForces = path -> false;
@@ -97,6 +98,11 @@ public final class SimulatedDisk implements StoreFiles {
         isFull = full;
     }
 
+    /** From now on writes and forces of files answer EIO. */
+    public void fail() {
+        isFailing = true;
+    }
+
     /** Nothing gets to disk that is not forced. */
     public void stopWritingBack() {
         writesBack = false;
@@ -129,6 +135,11 @@ public final class SimulatedDisk implements StoreFiles {
         SimulatedFile file = (SimulatedFile) nodeOf(path);
         file.setLength(length);
         file.force();
+    }
+
+    /** Whether there is such a file, even if the power is off. */
+    public boolean has(Path path) {
+        return nodeOf(path) != null;
     }
 
     /** The content as processes see it. */
@@ -464,7 +475,8 @@ public final class SimulatedDisk implements StoreFiles {
         }
 
         @Override
-        public void force() {
+        public void force() throws IOException {
+            checkHealth();
             if (isCutNow()) {
                 file.forcePartly(0, file.length(), random);
                 throw new PowerCut();
@@ -502,7 +514,8 @@ public final class SimulatedDisk implements StoreFiles {
         }
 
         @Override
-        public void force(int from, int length) {
+        public void force(int from, int length) throws IOException {
+            checkHealth();
             if (isCutNow()) {
                 file.forcePartly(from, length, random);
                 throw new PowerCut();
@@ -525,7 +538,14 @@ public final class SimulatedDisk implements StoreFiles {
         }
     }
 
+    private void checkHealth() throws IOException {
+        if (isFailing) {
+            throw new IOException("Input/output error");
+        }
+    }
+
     private void checkSpace() throws IOException {
+        checkHealth();
         if (isFull) {
             throw new IOException("No space left on device");
         }

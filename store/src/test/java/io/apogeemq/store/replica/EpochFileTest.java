@@ -1,7 +1,6 @@
 package io.apogeemq.store.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.store.replica.EpochFile.Epoch;
@@ -64,16 +63,16 @@ class EpochFileTest {
     }
 
     @Test
-    void removesTheEpochsThatBeginBehindATruncatedLog() throws IOException {
+    void takesOverOtherEpochs() throws IOException {
         EpochFile file = open();
         file.add(FIRST);
         file.add(SECOND);
         file.add(THIRD);
 
-        file.truncate(500);
+        file.replace(List.of(FIRST));
         assertEquals(List.of(FIRST), open().epochs());
 
-        file.truncate(0);
+        file.replace(List.of());
         assertEquals(List.of(), open().epochs());
     }
 
@@ -87,13 +86,14 @@ class EpochFileTest {
     }
 
     @Test
-    void refusesAnEpochThatDoesNotFollow() throws IOException {
+    void removesTheEpochsThatBeginBehindATruncatedLog() throws IOException {
         EpochFile file = open();
+        file.add(FIRST);
         file.add(SECOND);
 
-        assertThrows(IllegalArgumentException.class, () -> file.add(new Epoch(3, 600)));
-        assertThrows(IllegalArgumentException.class, () -> file.add(new Epoch(4, 499)));
-        assertEquals(List.of(SECOND), open().epochs());
+        file.add(new Epoch(4, 499));
+
+        assertEquals(List.of(FIRST, new Epoch(4, 499)), open().epochs());
     }
 
     @Test

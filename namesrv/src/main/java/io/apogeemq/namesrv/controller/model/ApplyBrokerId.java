@@ -10,6 +10,9 @@ import java.util.Optional;
 /**
  * A new broker wants this id, which must be the group's next one. Applying again with the same check
  * code succeeds, so a broker can retry.
+ *
+ * <p>Before the first election any free id will do: so brokers get their ids back from a controller
+ * that has lost its data.
  */
 public record ApplyBrokerId(String cluster, String brokerName, long id, String checkCode)
         implements Command {
@@ -46,7 +49,9 @@ public record ApplyBrokerId(String cluster, String brokerName, long id, String c
                     ? Decision.granted(state, group)
                     : refused(state, known, "broker id " + id + " is taken; ask for the next one");
         }
-        if (id != group.nextId()) {
+        boolean mayReturn =
+                group.epoch() == 0 && id >= BrokerGroup.FIRST_ID && id <= Integer.MAX_VALUE;
+        if (id != group.nextId() && !mayReturn) {
             return refused(
                     state, known, "broker id is " + id + ", but the next one is " + group.nextId());
         }

@@ -14,6 +14,9 @@ import java.util.TreeSet;
 /**
  * The master asks for another in-sync set. Only the present master can, and only if it knows the
  * present set. New members must be alive; for others that does not matter, they have the messages.
+ *
+ * <p>The present set is granted too. That fences earlier requests whose outcome the master has not
+ * learned.
  */
 public record ChangeInSyncSet(
         String brokerName,
@@ -59,14 +62,11 @@ public record ChangeInSyncSet(
                     ResponseCode.CONTROLLER_FENCED_SYNC_STATE_SET_EPOCH,
                     "epoch of the in-sync set is " + group.inSyncEpoch() + ", not " + inSyncEpoch);
         }
-        if (!wanted.contains(master) || wanted.equals(group.inSync())) {
+        if (!wanted.contains(master)) {
             return refused(
                     state,
                     ResponseCode.CONTROLLER_ALTER_SYNC_STATE_SET_FAILED,
-                    "in-sync set "
-                            + wanted
-                            + " must differ from the present one and have the master "
-                            + master);
+                    "in-sync set " + wanted + " must have the master " + master);
         }
         return checkMembers(state, group);
     }

@@ -2,7 +2,7 @@ package io.apogeemq.namesrv.controller.raft;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -46,14 +46,14 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
     private static final String PARAMETER = "link";
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    private final RemotingClient client;
+    private final Caller client;
     private final RaftConfig config;
     private final LeaderContact contact;
     private final Newcomer newcomer;
     private final LogThrottle unreachable = new LogThrottle(Duration.ofMinutes(1), Clock.SYSTEM);
     private volatile RaftServer server; // null: not started, or closed
 
-    RaftLink(RemotingClient client, RaftConfig config, LeaderContact contact, Newcomer newcomer) {
+    RaftLink(Caller client, RaftConfig config, LeaderContact contact, Newcomer newcomer) {
         this.client = client;
         this.config = config;
         this.contact = contact;

@@ -5,7 +5,7 @@ import io.apogeemq.common.error.MqException;
 import io.apogeemq.namesrv.controller.model.Answer;
 import io.apogeemq.namesrv.controller.model.Command;
 import io.apogeemq.namesrv.controller.model.ControllerState;
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
@@ -43,11 +43,9 @@ import org.slf4j.LoggerFactory;
  * This process as a member of the controller's Raft group: commits commands, and holds the state that
  * results from them.
  *
- * <p>Threads: safe for any thread. Futures complete on Ratis' threads: callbacks must not block. They
- * fail with {@link RequestRefused} (2007) unless this member leads. A command that failed may still be
- * committed later.
+ * <p>Threads: safe for any thread. Futures complete on Ratis' threads.
  */
-public final class RaftNode implements AutoCloseable {
+public final class RaftNode implements Consensus {
     private static final Logger log = LoggerFactory.getLogger(RaftNode.class);
     private static final TimeDuration ELECTION_MIN =
             TimeDuration.valueOf(300, TimeUnit.MILLISECONDS);
@@ -75,7 +73,7 @@ public final class RaftNode implements AutoCloseable {
      *
      * @throws MqException if they can't be read
      */
-    public RaftNode(RaftConfig config, RemotingClient client) {
+    public RaftNode(RaftConfig config, Caller client) {
         this.config = config;
         this.groupId =
                 RaftGroupId.valueOf(
@@ -145,6 +143,7 @@ public final class RaftNode implements AutoCloseable {
      *
      * @throws MqException if the log can't be read
      */
+    @Override
     public void start(RaftListener listener) {
         machine.listen(listener, newcomer);
         try {
@@ -156,12 +155,12 @@ public final class RaftNode implements AutoCloseable {
         }
     }
 
-    /** RAFT_MESSAGE (30012). May block. */
+    @Override
     public void serve(RemotingCommand request, Reply reply) throws IOException {
         link.serve(request, reply);
     }
 
-    /** Commits a command, and returns the answer once it is decided. May block briefly. */
+    @Override
     public CompletableFuture<Answer> submit(Command command) {
         RaftClientRequest request =
                 RaftClientRequest.newBuilder()
@@ -186,10 +185,7 @@ public final class RaftNode implements AutoCloseable {
         return Answer.read(WireJson.object(reply.getMessage().getContent().toByteArray()));
     }
 
-    /**
-     * The state, once it is proved that this member was still the leader when it was asked. So no
-     * other member had decided anything else by then.
-     */
+    @Override
     public CompletableFuture<ControllerState> confirmedState() {
         if (!isLeading()) {
             return CompletableFuture.failedFuture(notLeader("another member leads"));
@@ -205,18 +201,18 @@ public final class RaftNode implements AutoCloseable {
                         });
     }
 
-    /** The state as this member knows it; another one may have a newer one. */
+    @Override
     public ControllerState state() {
         return machine.state();
     }
 
-    /** Whether this member leads and has applied everything that earlier leaders committed. */
+    @Override
     public boolean isLeading() {
         DivisionInfo info = info();
         return info.isLeader() && info.isLeaderReady();
     }
 
-    /** Id of the leader, if this member knows one. */
+    @Override
     public Optional<String> leaderId() {
         return Optional.ofNullable(info().getLeaderId()).map(RaftPeerId::toString);
     }

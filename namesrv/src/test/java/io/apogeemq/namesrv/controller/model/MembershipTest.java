@@ -16,9 +16,17 @@ import org.junit.jupiter.api.Test;
 class MembershipTest {
 
     @Test
+    void aControllerWithoutDataGivesIdsBackInAnyOrder() {
+        ControllerState state = ControllerState.EMPTY.apply(Brokers.apply(3)).state();
+
+        assertCode(ResponseCode.SUCCESS, state, Brokers.apply(1));
+        assertEquals(4, group(state).nextId());
+    }
+
+    @Test
     void idsAreGivenOnceAndInOrder() {
         ControllerState state = ControllerState.EMPTY;
-        assertCode(ResponseCode.CONTROLLER_BROKER_ID_INVALID, state, Brokers.apply(2));
+        assertCode(ResponseCode.CONTROLLER_BROKER_ID_INVALID, inSync(1), Brokers.apply(3));
 
         state = state.apply(Brokers.apply(1)).state();
         assertCode(ResponseCode.SUCCESS, state, Brokers.apply(1));
@@ -81,9 +89,9 @@ class MembershipTest {
                 state,
                 change(1, 1, ids(2, 2), 2));
         assertCode(
-                ResponseCode.CONTROLLER_ALTER_SYNC_STATE_SET_FAILED,
-                state,
-                change(1, 1, ids(1, 2), 2));
+                ResponseCode.CONTROLLER_FENCED_SYNC_STATE_SET_EPOCH,
+                state.apply(change(1, 1, ids(1, 2), 2)).state(),
+                change(1, 1, alone, 2));
         assertCode(ResponseCode.CONTROLLER_INVALID_REPLICAS, state, change(1, 1, ids(1, 3), 2));
         assertCode(
                 ResponseCode.CONTROLLER_ALTER_SYNC_STATE_SET_FAILED,

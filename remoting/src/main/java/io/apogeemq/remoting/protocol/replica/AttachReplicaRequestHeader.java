@@ -10,6 +10,7 @@ import java.util.Objects;
  * replica, newest first, for the master to compare.
  *
  * @param brokerAddr address of the replica for clients
+ * @param masterEpoch of the master that the replica wants to follow; 0 without a controller
  * @param logEnd end of the replica's log
  * @param isAtEnd whether the first record in the body is the last one of the replica
  */
@@ -18,6 +19,7 @@ public record AttachReplicaRequestHeader(
         String brokerName,
         long brokerId,
         String brokerAddr,
+        int masterEpoch,
         long logEnd,
         boolean isAtEnd)
         implements CommandHeader {
@@ -34,6 +36,7 @@ public record AttachReplicaRequestHeader(
                 in.requireString("brokerName"),
                 in.requireLong("brokerId"),
                 in.requireString("brokerAddr"),
+                in.intOr("masterEpoch", 0),
                 in.requireLong("logEnd"),
                 in.booleanOr("atEnd", false));
     }
@@ -44,6 +47,7 @@ public record AttachReplicaRequestHeader(
         out.put("brokerName", brokerName);
         out.put("brokerId", brokerId);
         out.put("brokerAddr", brokerAddr);
+        out.put("masterEpoch", masterEpoch);
         out.put("logEnd", logEnd);
         out.put("atEnd", isAtEnd);
     }

@@ -6,7 +6,8 @@ import io.apogeemq.remoting.command.HeaderWriter;
 import java.util.Objects;
 
 /**
- * Header of the reply to ATTACH_REPLICA (30005).
+ * Header of the reply to ATTACH_REPLICA (30005). The body from an elected master is {@link
+ * BrokerEpochs}.
  *
  * @param shared index of the newest record that the master has too, or {@link #NONE}
  * @param logStart start of the master's log

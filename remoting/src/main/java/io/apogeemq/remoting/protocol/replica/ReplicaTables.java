@@ -9,7 +9,6 @@ import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
-import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,7 +22,6 @@ import java.util.function.Function;
  * @param logEnd the tables describe the log up to this physical offset: a replica applies them when
  *     it has the log up to there
  * @param logStart start of the master's log: a replica deletes what lies below
- * @param epochs start offset of each master's term, if masters are elected
  * @param deletedTopics by name, the offset below which the records of the topic belong to no queue
  * @param nextOffsets next offsets of queues without messages, by topic and queue id; only in the
  *     first reply to a replica
@@ -31,7 +29,6 @@ import java.util.function.Function;
 public record ReplicaTables(
         long logEnd,
         long logStart,
-        SortedMap<Integer, Long> epochs,
         Map<String, Long> deletedTopics,
         Map<String, SortedMap<Integer, Long>> nextOffsets,
         Optional<TopicConfigTable> topics,
@@ -41,7 +38,7 @@ public record ReplicaTables(
         implements JsonBody {
 
     public ReplicaTables {
-        epochs = Collections.unmodifiableSortedMap(new TreeMap<>(epochs));
+
         deletedTopics = Map.copyOf(deletedTopics);
         nextOffsets = Map.copyOf(nextOffsets);
         Objects.requireNonNull(topics, "topics");
@@ -55,8 +52,6 @@ public record ReplicaTables(
         return new ReplicaTables(
                 in.requireLong("logEnd"),
                 in.requireLong("logStart"),
-                new TreeMap<>(
-                        in.objectOrEmpty("epochs").toMap(JsonValue::asInt, JsonValue::asLong)),
                 in.objectOrEmpty("deletedTopics").toMap(JsonValue::asString, JsonValue::asLong),
                 in.objectOrEmpty("nextOffsets")
                         .toMap(JsonValue::asString, ReplicaTables::readOffsets),
@@ -77,9 +72,7 @@ public record ReplicaTables(
     @Override
     public void write(JsonOut out) {
         out.beginObject().member("logEnd", logEnd).member("logStart", logStart);
-        out.name("epochs").beginObject();
-        epochs.forEach((epoch, start) -> out.integerKey(epoch).value(start));
-        out.endObject().name("deletedTopics").beginObject();
+        out.name("deletedTopics").beginObject();
         new TreeMap<>(deletedTopics).forEach(out::member);
         out.endObject().name("nextOffsets").beginObject();
         new TreeMap<>(nextOffsets).forEach((topic, queues) -> write(out, topic, queues));

@@ -1,9 +1,10 @@
-package io.apogeemq.broker.replication;
+package io.apogeemq.remoting.machine;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 
@@ -15,18 +16,45 @@ final class SocketLink implements Link {
     private final String peer;
     private final ByteBuffer[] parts = new ByteBuffer[2]; // confined to the writer
 
-    SocketLink(SocketChannel channel) throws IOException {
+    private SocketLink(SocketChannel channel) throws IOException {
         this.channel = channel;
         this.peer = address(channel);
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
     }
 
-    /** Connects to a master. */
-    static SocketLink connect(InetSocketAddress master, Duration timeout) throws IOException {
+    static Link.Port listen(InetSocketAddress address) throws IOException {
+        ServerSocketChannel server = ServerSocketChannel.open();
+        try {
+            server.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+            server.bind(address);
+        } catch (IOException | RuntimeException e) {
+            server.close();
+            throw e;
+        }
+        return new Link.Port() {
+            @Override
+            public Link accept() throws IOException {
+                SocketChannel channel = server.accept();
+                try {
+                    return new SocketLink(channel);
+                } catch (IOException e) {
+                    channel.close();
+                    throw e;
+                }
+            }
+
+            @Override
+            public void close() throws IOException {
+                server.close();
+            }
+        };
+    }
+
+    static SocketLink connect(InetSocketAddress address, Duration timeout) throws IOException {
         SocketChannel channel = SocketChannel.open();
         try {
             channel.setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES);
-            channel.socket().connect(master, (int) timeout.toMillis());
+            channel.socket().connect(address, (int) timeout.toMillis());
             return new SocketLink(channel);
         } catch (IOException | RuntimeException e) {
             channel.close();

@@ -1,14 +1,24 @@
-package io.apogeemq.broker.replication;
+package io.apogeemq.remoting.machine;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A connection between a master and a replica.
+ * A connection that carries plain bytes, such as the log of a master.
  *
  * <p>Threads: one reads, one writes, any closes. Closing ends a read or write that waits.
  */
-interface Link extends AutoCloseable {
+public interface Link extends AutoCloseable {
+    /** A port that takes links. */
+    interface Port extends Closeable {
+        /**
+         * Waits for the next link.
+         *
+         * @throws java.nio.channels.ClosedChannelException when the port is closed
+         */
+        Link accept() throws IOException;
+    }
 
     /** Waits for bytes and appends them to the buffer; negative at the end of the stream. */
     int read(ByteBuffer into) throws IOException;

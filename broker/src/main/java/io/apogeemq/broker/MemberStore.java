@@ -1,0 +1,175 @@
+package io.apogeemq.broker;
+
+import io.apogeemq.broker.replication.CatchUp;
+import io.apogeemq.broker.replication.GroupMembers;
+import io.apogeemq.common.io.AtomicFile;
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.StoreState;
+import io.apogeemq.store.append.RefusalReason;
+import io.apogeemq.store.dispatch.ArrivalListener;
+import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.recovery.ClosedStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * The store of a broker, which outlives its roles: opens it so that it fits the stores of the other
+ * members of the group.
+ *
+ * <p>A store is <em>incomplete</em> while it may lack messages or tables that the others count on:
+ * when it is new, after a power cut under ASYNC_FLUSH, and after a truncation. A file says so, also
+ * over further restarts, until it has caught up.
+ *
+ * <p>Threads: one at a time opens and closes; any reads.
+ */
+final class MemberStore implements AutoCloseable {
+    private static final Duration SLAVES_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration DISK_TIMEOUT = Duration.ofMinutes(1);
+
+    private final BrokerConfig config;
+    private final StoreFiles files;
+    private final ClosedStore closed;
+    private final ArrivalListener arrivals;
+    private final Machine machine;
+    private volatile MessageStore store; // the latest one; null before the first is open
+    private volatile boolean isIncomplete;
+
+    MemberStore(BrokerConfig config, StoreFiles files, ArrivalListener arrivals, Machine machine) {
+        this.config = config;
+        this.files = files;
+        this.closed = new ClosedStore(config.store(), files);
+        this.arrivals = arrivals;
+        this.machine = machine;
+        this.isIncomplete = files.exists(incompleteMarker(config));
+    }
+
+    static Path incompleteMarker(BrokerConfig config) {
+        return config.configDir().resolve("isIncomplete");
+    }
+
+    MessageStore get() {
+        return store;
+    }
+
+    /** Opens the store for a master's log. */
+    void openAsSlave() throws IOException {
+        openWithoutHole();
+        store.follow();
+        if (config.failover().isPresent()) {
+            store.assumeConfirmed(); // recovery has put the whole log into the queues
+        }
+    }
+
+    /** Opens the store of a configured master, with the messages that only its slaves still have. */
+    void openAsMaster() throws IOException {
+        boolean isSynchronous = config.replication().isSynchronous();
+        try (Caller client = machine.client()) {
+            GroupMembers members =
+                    new GroupMembers(
+                            config.identity(),
+                            config.registration().nameServers(),
+                            client,
+                            machine.clock());
+            if (isSynchronous || closed.hadPowerCut() && !members.slaves().isEmpty()) {
+                openWithoutHole();
+            } else {
+                open();
+            }
+            if (isSynchronous || isIncomplete || store.mayHaveLostMessages()) {
+                store.follow();
+                store.start();
+                new CatchUp(config.identity(), store, machine)
+                        .run(
+                                members,
+                                isSynchronous && isIncomplete ? SLAVES_TIMEOUT : Duration.ZERO);
+                applyAll();
+            }
+        }
+    }
+
+    /**
+     * After a power cut or a failed flush, records can be missing between others. The log is cut
+     * there, and the rest is fetched again.
+     */
+    private void openWithoutHole() throws IOException {
+        if (closed.hadPowerCut() || closed.hasHole()) {
+            if (!config.store().flush().isSync()) {
+                markIncomplete();
+            }
+            closed.truncate(closed.wholeBelow());
+        }
+        open();
+        if (store.damage().lostBytes() > 0) {
+            markIncomplete();
+        }
+    }
+
+    private void open() {
+        store = MessageStore.open(config.store(), arrivals, machine.clock(), files, machine);
+    }
+
+    /** Waits until the whole log is on disk and in the queues, as a master needs it; returns its end. */
+    long applyAll() {
+        long end = store.replicaLog().restart();
+        if (config.failover().isPresent()) {
+            store.assumeConfirmed();
+        } else {
+            store.confirmUpTo(Long.MAX_VALUE);
+        }
+        machine.clock().await(store.flush(), DISK_TIMEOUT);
+        machine.clock().await(store.dispatched().reach(end), DISK_TIMEOUT);
+        return end;
+    }
+
+    /** Removes the end of the log of the closed store. */
+    void truncate(long logEnd) throws IOException {
+        markIncomplete();
+        // These may count deliveries that are about to be removed; the master sends its progress.
+        closed.dropTimers();
+        Path progress = config.configDir().resolve("delayOffset.json");
+        files.delete(progress);
+        files.delete(new AtomicFile(progress).backupPath());
+        files.forceDirectory(config.configDir());
+        closed.truncate(logEnd);
+    }
+
+    /** Lets the empty log of the closed store begin at an offset. */
+    void beginAt(long firstOffset) throws IOException {
+        closed.beginAt(firstOffset);
+    }
+
+    boolean isIncomplete() {
+        return isIncomplete;
+    }
+
+    void markIncomplete() throws IOException {
+        isIncomplete = true;
+        files.createDirectories(config.configDir());
+        files.writeForced(incompleteMarker(config), new byte[0]);
+        files.forceDirectory(config.configDir());
+    }
+
+    void markComplete() throws IOException {
+        if (isIncomplete) {
+            files.delete(incompleteMarker(config));
+            files.forceDirectory(config.configDir());
+            isIncomplete = false;
+        }
+    }
+
+    /** Whether the store has stopped for good, because its disk has failed. */
+    boolean isBroken() {
+        return store.state() instanceof StoreState.NotWritable refusing
+                && refusing.reason() == RefusalReason.FAIL_STOP;
+    }
+
+    @Override
+    public void close() {
+        if (store != null) {
+            store.close();
+        }
+    }
+}

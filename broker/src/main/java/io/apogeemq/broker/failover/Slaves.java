@@ -1,0 +1,12 @@
+package io.apogeemq.broker.failover;
+
+import java.util.Set;
+
+/** The slaves of an elected master, by id, as far as they concern the controller. */
+public interface Slaves {
+    /** Those that should be in sync. From now on the master waits for them, until {@link #grant}. */
+    Set<Long> propose();
+
+    /** These are in sync, and the controller can no longer grant an earlier proposal. */
+    void grant(Set<Long> inSync);
+}

@@ -1,0 +1,13 @@
+package io.apogeemq.common.concurrent;
+
+import java.util.concurrent.Executor;
+
+/** Threads for tasks that may block. They reject tasks when they are overloaded or closed. */
+public interface Workers extends Executor, AutoCloseable {
+    /** Returns false if the task was rejected. */
+    boolean tryExecute(Runnable task);
+
+    /** Rejects new tasks, and waits for the others. */
+    @Override
+    void close();
+}

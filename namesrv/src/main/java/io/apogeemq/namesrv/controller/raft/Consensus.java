@@ -1,0 +1,47 @@
+package io.apogeemq.namesrv.controller.raft;
+
+import io.apogeemq.namesrv.controller.model.Answer;
+import io.apogeemq.namesrv.controller.model.Command;
+import io.apogeemq.namesrv.controller.model.ControllerState;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.server.Reply;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What a controller needs of Raft: commands commit in one order on all members.
+ *
+ * <p>Threads: safe for any thread; callbacks of futures must not block.
+ *
+ * <p>Errors: futures fail with code 2007 unless this member leads. A command that failed may still
+ * be committed later.
+ */
+public interface Consensus extends AutoCloseable {
+    /** Joins the group. */
+    void start(RaftListener listener);
+
+    /** RAFT_MESSAGE (30012), from another member. May block. */
+    void serve(RemotingCommand request, Reply reply) throws IOException;
+
+    /** Commits a command, and returns the answer once it is decided. May block briefly. */
+    CompletableFuture<Answer> submit(Command command);
+
+    /**
+     * The state, once it is proved that this member was still the leader when it was asked. So no
+     * other member had decided anything else by then.
+     */
+    CompletableFuture<ControllerState> confirmedState();
+
+    /** The state as this member knows it; another one may have a newer one. */
+    ControllerState state();
+
+    /** Whether this member leads and has applied everything that earlier leaders committed. */
+    boolean isLeading();
+
+    /** Id of the leader, if this member knows one. */
+    Optional<String> leaderId();
+
+    @Override
+    void close();
+}

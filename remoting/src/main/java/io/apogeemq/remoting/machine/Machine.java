@@ -1,0 +1,68 @@
+package io.apogeemq.remoting.machine;
+
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Loops;
+import io.apogeemq.common.concurrent.Workers;
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.server.ProcessorTable;
+import io.apogeemq.remoting.server.Server;
+import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.transport.EventLoops;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
+
+/**
+ * What a server gets from the machine that it runs on: time, threads and the network. The simulation
+ * of a cluster has its own, so servers start no thread and wait for nothing in any other way.
+ *
+ * <p>Threads: safe for any thread.
+ */
+public interface Machine extends Loops {
+    /** The real machine; the io threads belong to the caller. */
+    static Machine of(EventLoops ioThreads) {
+        return new RealMachine(ioThreads);
+    }
+
+    Clock clock();
+
+    /** A pool of threads with a bounded queue. */
+    Workers workers(String name, int threads, int queueCapacity);
+
+    /** One thread for short tasks. */
+    ScheduledExecutorService scheduler(String name);
+
+    /** A client with connections of its own. */
+    Caller client(ConnectionListener listener);
+
+    default Caller client() {
+        return client(ConnectionListener.NONE);
+    }
+
+    /** A server, not yet started. */
+    Server server(ServerConfig config, ProcessorTable processors, ConnectionListener listener);
+
+    /** Opens a port for links. */
+    Link.Port listen(String bindAddress, int port) throws IOException;
+
+    /**
+     * Opens a link to {@code host:port}.
+     *
+     * @throws ConnectException if nobody listens there
+     */
+    Link connect(String address, Duration timeout) throws IOException;
+
+    /** Whether a port refuses connections: then its process has ended. Blocks. */
+    default boolean isRefused(String address, Duration timeout) {
+        try {
+            connect(address, timeout).close();
+            return false;
+        } catch (ConnectException e) {
+            return true;
+        } catch (IOException e) {
+            return false; // no answer is no proof
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.apogeemq.remoting.machine;
+
+import io.apogeemq.common.concurrent.BoundedExecutor;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.common.concurrent.LoopThread;
+import io.apogeemq.common.concurrent.Workers;
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.client.ClientConfig;
+import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.server.ProcessorTable;
+import io.apogeemq.remoting.server.RemotingServer;
+import io.apogeemq.remoting.server.Server;
+import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.transport.EventLoops;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.function.Consumer;
+
+/** The system clock, the threads of the JVM, and sockets. */
+record RealMachine(EventLoops ioThreads) implements Machine {
+    @Override
+    public Clock clock() {
+        return Clock.SYSTEM;
+    }
+
+    @Override
+    public Loop loop(String name, Loop.Turn turn, Consumer<Throwable> onFailure) {
+        return new LoopThread(name, turn, onFailure);
+    }
+
+    @Override
+    public Workers workers(String name, int threads, int queueCapacity) {
+        return new BoundedExecutor(name, threads, queueCapacity);
+    }
+
+    @Override
+    public ScheduledExecutorService scheduler(String name) {
+        ScheduledThreadPoolExecutor scheduler =
+                new ScheduledThreadPoolExecutor(
+                        1,
+                        task -> {
+                            Thread thread = new Thread(task, name);
+                            thread.setDaemon(true);
+                            return thread;
+                        });
+        scheduler.setRemoveOnCancelPolicy(true);
+        return scheduler;
+    }
+
+    @Override
+    public Caller client(ConnectionListener listener) {
+        return new RemotingClient(ClientConfig.DEFAULT, ioThreads, ProcessorTable.NONE, listener);
+    }
+
+    @Override
+    public Server server(
+            ServerConfig config, ProcessorTable processors, ConnectionListener listener) {
+        return new RemotingServer(config, ioThreads, processors, listener);
+    }
+
+    @Override
+    public Link.Port listen(String bindAddress, int port) throws IOException {
+        return SocketLink.listen(new InetSocketAddress(bindAddress, port));
+    }
+
+    @Override
+    public Link connect(String address, Duration timeout) throws IOException {
+        int colon = address.lastIndexOf(':');
+        try {
+            int port = Integer.parseInt(address.substring(colon + 1));
+            return SocketLink.connect(
+                    new InetSocketAddress(address.substring(0, colon), port), timeout);
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new IOException("'" + address + "' is not an address of the form host:port", e);
+        }
+    }
+}
