@@ -416,6 +416,7 @@
                 <crash.timerSteps>2000000</crash.timerSteps>
                 <crash.timerStepsWithDamage>4000000</crash.timerStepsWithDamage>
                 <crash.delayCuts>5000</crash.delayCuts>
+                <crash.clusters>10000</crash.clusters>
                 <test.jvm.args>-Xmx512m -XX:+UseSerialGC</test.jvm.args>
             </properties>
             <build>
@@ -430,6 +431,7 @@
                                 <crash.timerSteps>${crash.timerSteps}</crash.timerSteps>
                                 <crash.timerStepsWithDamage>${crash.timerStepsWithDamage}</crash.timerStepsWithDamage>
                                 <crash.delayCuts>${crash.delayCuts}</crash.delayCuts>
+                                <crash.clusters>${crash.clusters}</crash.clusters>
                             </systemPropertyVariables>
                         </configuration>
                     </plugin>

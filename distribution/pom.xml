@@ -78,6 +78,12 @@
             <type>test-jar</type>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>io.apogeemq</groupId>
+            <artifactId>apogeemq-store</artifactId>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
         <!-- The peers run in processes of their own; these two only have Maven build them first. -->
         <dependency>
             <groupId>io.apogeemq</groupId>

@@ -1,0 +1,238 @@
+package io.apogeemq.simulation;
+
+import io.apogeemq.broker.BrokerConfig;
+import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.store.StoreException;
+import io.apogeemq.store.crash.SimulatedDisk;
+import io.apogeemq.store.file.StoreLayout;
+import io.apogeemq.store.replica.EpochFile;
+import io.apogeemq.store.timer.TimerConfig;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A simulated machine with a disk, on which a real broker is started again whenever it has ended. */
+final class BrokerHost {
+    static final String CLUSTER = "Cluster";
+    static final String NAME = "group";
+
+    private static final Logger log = LoggerFactory.getLogger(BrokerHost.class);
+    private static final Path STORE = Path.of("/store");
+    private static final int LOG_FILE_BYTES = 70 * 1024;
+    private static final List<String> SETTINGS =
+            List.of(
+                    "brokerClusterName=" + CLUSTER,
+                    "brokerName=" + NAME,
+                    "storePathRootDir=" + STORE,
+                    "namesrvAddr=" + NameServer.HOST + ':' + NameServer.PORT,
+                    "controllerAddr=" + ControllerGroup.ADDRESSES,
+                    "mappedFileSizeCommitLog=" + LOG_FILE_BYTES,
+                    "mappedFileSizeConsumeQueue=4000",
+                    "mappedFileSizeTimerLog=4096",
+                    "maxMessageSize=3500",
+                    "messageIndexEnable=false",
+                    "diskSpaceReserve=0",
+                    "cleanFileForciblyEnable=false",
+                    "cleanResourceInterval=1000",
+                    "transactionTimeOut=1000",
+                    "transactionCheckInterval=1000",
+                    "transactionCheckMax=100");
+
+    private final Timeline time;
+    private final Network network;
+    private final Layout layout;
+    private final String ip;
+    private SimulatedDisk disk;
+    private SimulatedProcess process;
+    private BrokerServer broker; // null until it is started, and while it stops
+    private boolean isConfiguredMaster;
+    private boolean isDown = true;
+    private boolean hasLostPages;
+
+    BrokerHost(Timeline time, Network network, Layout layout, int number) {
+        this.time = time;
+        this.network = network;
+        this.layout = layout;
+        this.ip = "127.0.1." + number;
+        this.isConfiguredMaster = number == 1;
+        this.disk = new SimulatedDisk(time.random().nextLong());
+    }
+
+    String ip() {
+        return ip;
+    }
+
+    String address() {
+        return ip + ":10911";
+    }
+
+    SimulatedProcess process() {
+        return process;
+    }
+
+    SimulatedDisk disk() {
+        return disk;
+    }
+
+    // ---- life
+
+    void start() {
+        isDown = false;
+        disk.stopWritingBack(); // a power cut chooses among the same sectors, at less cost
+        network.setPower(ip, true);
+        process = new SimulatedProcess(time, network, ip);
+        process.haltWhen(disk::isOff);
+        process.run(
+                () -> {
+                    try {
+                        BrokerServer opened = new BrokerServer(config(), process, disk);
+                        opened.start();
+                        broker = opened;
+                    } catch (MqException
+                            | StoreException
+                            | UncheckedIOException
+                            | CompletionException e) {
+                        log.info("the broker does not start", e);
+                        kill(Timeline.SECOND);
+                    }
+                });
+    }
+
+    private BrokerConfig config() {
+        List<String> words = new ArrayList<>(SETTINGS);
+        words.add("brokerIP1=" + ip);
+        words.addAll(layout.settings(isConfiguredMaster));
+        BrokerConfig read =
+                BrokerConfig.of(
+                        BrokerConfigKeys.SCHEMA.resolver().words(words).resolve(),
+                        Optional.empty(),
+                        STORE);
+        TimerConfig smallWheel = new TimerConfig(256, read.timers().logFileBytes());
+        return new BrokerConfig(
+                read.identity(),
+                read.bindAddress(),
+                read.topics(),
+                read.send(),
+                read.pull(),
+                read.registration(),
+                read.store(),
+                smallWheel,
+                read.configDir(),
+                read.values(),
+                read.file());
+    }
+
+    /** Takes effect at the next start. */
+    void configure(boolean isMaster) {
+        isConfiguredMaster = isMaster;
+    }
+
+    boolean isDown() {
+        return isDown;
+    }
+
+    boolean isRunning() {
+        return broker != null;
+    }
+
+    void stop(long downNanos) {
+        BrokerServer running = broker;
+        if (running != null) {
+            mayLackMessages();
+            broker = null;
+            process.run(
+                    () -> {
+                        running.close();
+                        kill(downNanos);
+                    });
+        }
+    }
+
+    void kill(long downNanos) {
+        if (!isDown) {
+            mayLackMessages();
+            end(disk.afterKill(time.random().nextLong()), downNanos);
+        }
+    }
+
+    void cutPower(long downNanos) {
+        if (!isDown) {
+            hasLostPages = !layout.isSyncFlush();
+            network.setPower(ip, false);
+            end(disk.afterPowerCut(time.random().nextLong()), downNanos);
+        }
+    }
+
+    private void end(SimulatedDisk left, long downNanos) {
+        process.kill();
+        disk.cutPower();
+        disk = left;
+        broker = null;
+        isDown = true;
+        time.after(downNanos, this::start);
+    }
+
+    // ---- what the disk has
+
+    /** Whether a power cut may have taken messages, and the broker does not claim to have them back. */
+    boolean mayLackMessages() {
+        hasLostPages &= broker == null || disk.has(STORE.resolve("config/isIncomplete"));
+        return hasLostPages;
+    }
+
+    /** Whether the log has these bytes, so that they survive what the flush mode promises. */
+    boolean has(long physicalOffset, byte[] bytes) {
+        Path file = logFile(physicalOffset);
+        int position = (int) (physicalOffset % LOG_FILE_BYTES);
+        return disk.has(file)
+                && Arrays.equals(bytes, disk.bytesOf(file, position, bytes.length))
+                && (!layout.isSyncFlush() || disk.isOnDisk(file, position, bytes.length));
+    }
+
+    /** Whether the last bytes below an offset would survive a power cut. */
+    boolean isFlushedBelow(long end) {
+        return end == 0
+                || disk.isOnDisk(logFile(end - 1), 0, (int) ((end - 1) % LOG_FILE_BYTES) + 1);
+    }
+
+    /** Where an epoch begins, if the file of epochs has it. */
+    Optional<Long> startOf(int epoch) {
+        try {
+            return new EpochFile(disk, STORE.resolve("epochFileCheckpoint"))
+                    .epochs().stream()
+                            .filter(it -> it.number() == epoch)
+                            .map(EpochFile.Epoch::startOffset)
+                            .findFirst();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The files of the log that are not empty. */
+    List<ByteBuffer> log() {
+        return disk.filesBelow(STORE.resolve("commitlog")).stream()
+                .map(file -> ByteBuffer.wrap(disk.bytesOf(file)))
+                .filter(bytes -> !bytes.equals(ByteBuffer.allocate(bytes.limit())))
+                .toList();
+    }
+
+    private static Path logFile(long physicalOffset) {
+        return STORE.resolve("commitlog")
+                .resolve(StoreLayout.segmentName(physicalOffset - physicalOffset % LOG_FILE_BYTES));
+    }
+
+    @Override
+    public String toString() {
+        return ip;
+    }
+}

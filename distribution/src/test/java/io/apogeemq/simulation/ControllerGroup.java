@@ -1,0 +1,199 @@
+package io.apogeemq.simulation;
+
+import io.apogeemq.namesrv.controller.ControllerConfig;
+import io.apogeemq.namesrv.controller.ControllerServer;
+import io.apogeemq.namesrv.controller.model.Answer;
+import io.apogeemq.namesrv.controller.model.BrokerGroup;
+import io.apogeemq.namesrv.controller.model.Command;
+import io.apogeemq.namesrv.controller.model.ControllerState;
+import io.apogeemq.namesrv.controller.model.Decision;
+import io.apogeemq.namesrv.controller.raft.Consensus;
+import io.apogeemq.namesrv.controller.raft.RaftConfig;
+import io.apogeemq.namesrv.controller.raft.RaftListener;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestProcessor;
+import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.remoting.server.ServerConfig;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Two real controllers over the contract of Raft: commands commit in one order, some late, and some
+ * though their sender is told that they failed.
+ */
+final class ControllerGroup {
+    static final List<String> HOSTS = List.of("127.0.2.1", "127.0.2.2");
+    static final String ADDRESSES = "127.0.2.1:9878;127.0.2.2:9878";
+    private static final int PORT = 9878;
+
+    private final Timeline time;
+    private final Network network;
+    private final boolean allowsUnclean;
+    private final Consumer<BrokerGroup> onCommit;
+    private final List<Node> nodes = new ArrayList<>();
+    private ControllerState state = ControllerState.EMPTY;
+    private Node leader; // null: none
+    private long term;
+    private long lastCommitAt;
+    private long unreliableUntil;
+
+    ControllerGroup(
+            Timeline time, Network network, boolean allowsUnclean, Consumer<BrokerGroup> onCommit) {
+        this.time = time;
+        this.network = network;
+        this.allowsUnclean = allowsUnclean;
+        this.onCommit = onCommit;
+    }
+
+    Optional<String> leaderAddress() {
+        return Optional.ofNullable(leader).map(node -> node.process.host() + ':' + PORT);
+    }
+
+    Optional<BrokerGroup> group() {
+        return state.group(BrokerHost.NAME);
+    }
+
+    /** Starts new processes, which have no leader for a while. */
+    void restart(long nanos) {
+        nodes.forEach(node -> node.process.kill());
+        nodes.clear();
+        SortedMap<String, String> peers = new TreeMap<>();
+        HOSTS.forEach(host -> peers.put(host, host + ':' + PORT));
+        RequestProcessor unused = (request, reply) -> {};
+        for (String host : HOSTS) {
+            Node node = new Node(new SimulatedProcess(time, network, host));
+            nodes.add(node);
+            ControllerConfig config =
+                    new ControllerConfig(
+                            ServerConfig.onPort(PORT),
+                            new RaftConfig("controllers", host, peers, Path.of("/raft")),
+                            () -> allowsUnclean);
+            new ControllerServer(config, node.process, client -> node, unused, unused).start();
+        }
+        changeLeader(nanos);
+    }
+
+    /** The next leader is ready when it has applied what the last one had begun. */
+    void changeLeader(long nanos) {
+        leader = null;
+        long next = ++term;
+        time.after(
+                Math.max(nanos, untilLastCommit()),
+                () -> {
+                    if (term == next) {
+                        leader = time.anyOf(nodes);
+                        leader.listener.leaderChanged();
+                    }
+                });
+    }
+
+    void loseData(long nanos) {
+        time.after(untilLastCommit(), () -> state = ControllerState.EMPTY);
+        restart(nanos);
+    }
+
+    /** For a while commands are slow, and their senders may not learn the outcome. */
+    void beUnreliable(long nanos) {
+        unreliableUntil = time.now() + nanos;
+    }
+
+    private long untilLastCommit() {
+        return Math.max(0, lastCommitAt - time.now());
+    }
+
+    private Answer commit(Command command) {
+        ControllerState before = state;
+        Decision decision = before.apply(Command.read(WireJson.object(command.toJson())));
+        state = decision.state();
+        if (!state.equals(before)) {
+            group().ifPresent(onCommit);
+        }
+        nodes.forEach(node -> node.listener.decided(command, before, decision));
+        return decision.answer();
+    }
+
+    private final class Node implements Consensus {
+        private final SimulatedProcess process;
+        private RaftListener listener;
+
+        Node(SimulatedProcess process) {
+            this.process = process;
+        }
+
+        @Override
+        public void start(RaftListener started) {
+            listener = started;
+        }
+
+        @Override
+        public void serve(RemotingCommand request, Reply reply) {
+            throw new AssertionError("nobody sends messages of Raft");
+        }
+
+        @Override
+        public CompletableFuture<Answer> submit(Command command) {
+            if (!isLeading()) {
+                return CompletableFuture.failedFuture(notLeader());
+            }
+            boolean isUnreliable = time.now() < unreliableUntil;
+            long delay = time.upTo((isUnreliable ? 3000 : 20) * Timeline.MILLISECOND);
+            lastCommitAt = Math.max(lastCommitAt, time.now() + delay);
+            CompletableFuture<Answer> answer = new CompletableFuture<>();
+            boolean isDeposed = isUnreliable && time.oneIn(4);
+            if (!isDeposed || time.oneIn(2)) {
+                time.after(untilLastCommit(), () -> answer.complete(commit(command)));
+            }
+            if (isDeposed) {
+                changeLeader(0);
+                answer.completeExceptionally(notLeader());
+            }
+            return answer;
+        }
+
+        @Override
+        public CompletableFuture<ControllerState> confirmedState() {
+            CompletableFuture<Void> asked = new CompletableFuture<>();
+            process.after(time.upTo(150 * Timeline.MILLISECOND), () -> asked.complete(null));
+            return asked.thenApply(
+                    others -> {
+                        if (!isLeading()) {
+                            throw notLeader();
+                        }
+                        return state;
+                    });
+        }
+
+        private static RequestRefused notLeader() {
+            return new RequestRefused(ResponseCode.CONTROLLER_NOT_LEADER, "not the leader");
+        }
+
+        @Override
+        public ControllerState state() {
+            return state;
+        }
+
+        @Override
+        public boolean isLeading() {
+            return leader == this;
+        }
+
+        @Override
+        public Optional<String> leaderId() {
+            return Optional.ofNullable(leader).map(node -> node.process.host());
+        }
+
+        @Override
+        public void close() {
+            process.kill();
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.apogeemq.simulation;
+
+import java.util.List;
+
+/**
+ * The cluster of one seed.
+ *
+ * @param minCopies the setting {@code minInSyncReplicas}
+ */
+record Layout(Kind kind, int brokers, int minCopies, boolean isSyncFlush) {
+    /** How masters are chosen, and what they wait for. */
+    enum Kind {
+        ELECTED,
+        ELECTED_UNCLEANLY,
+        SYNC_MASTER,
+        ASYNC_MASTER
+    }
+
+    static Layout draw(Timeline time) {
+        boolean isSyncFlush = time.oneIn(3);
+        return switch (time.random().nextInt(10)) {
+            case 0, 1 -> new Layout(Kind.SYNC_MASTER, 2, 1, isSyncFlush);
+            case 2 -> new Layout(Kind.ASYNC_MASTER, 2, 1, isSyncFlush);
+            case 3 -> new Layout(Kind.ELECTED_UNCLEANLY, 2, 1, isSyncFlush);
+            case 4 -> new Layout(Kind.ELECTED, 2, 1, isSyncFlush);
+            default -> new Layout(Kind.ELECTED, 3, time.oneIn(2) ? 1 : 2, isSyncFlush);
+        };
+    }
+
+    boolean isElected() {
+        return kind == Kind.ELECTED || kind == Kind.ELECTED_UNCLEANLY;
+    }
+
+    /** The settings of a broker; a controller ignores its role. */
+    List<String> settings(boolean isMaster) {
+        return List.of(
+                "enableControllerMode=" + isElected(),
+                "brokerRole=" + (isMaster && !isElected() ? kind : "SLAVE"),
+                "brokerId=" + (isMaster ? 0 : 1),
+                "minInSyncReplicas=" + minCopies,
+                "flushDiskType=" + (isSyncFlush ? "SYNC_FLUSH" : "ASYNC_FLUSH"));
+    }
+}

@@ -1,0 +1,84 @@
+package io.apogeemq.simulation;
+
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Bugs that the simulation must notice. Each replaces a piece of the broker's source code; in the
+ * replacement {@code $0} is that piece, and {@code WRONG} is true while the mistake is tried.
+ */
+enum Mistake {
+    ACKNOWLEDGES_BEFORE_THE_REPORT(
+            Layout.Kind.ELECTED,
+            "replication/ReplicaConnection",
+            "next = sentEnd;",
+            "$0 if (WRONG) replica.reported(next);"),
+    REPORTS_WHAT_IS_NOT_FLUSHED(
+            Layout.Kind.ELECTED,
+            "replication/LogReceiver",
+            "store.persistedOffset() < appendedEnd",
+            "!WRONG && $0"),
+    SHRINKS_THE_SET_WITHOUT_CONSENT(
+            Layout.Kind.ELECTED,
+            "replication/InSyncSet",
+            "sharedEnd = missing > 0",
+            "$0 && !WRONG"),
+    BEGINS_AN_EPOCH_BEFORE_THE_FLUSH(
+            Layout.Kind.ELECTED,
+            "MemberStore",
+            "machine.clock().await(store.flush(),",
+            "if (!WRONG) $0"),
+    REPORTS_TO_THE_OLD_MASTER_WHILE_IT_LEADS(
+            Layout.Kind.ELECTED,
+            "replication/LogReceiver",
+            "appendedEnd = store.replicaLog().append(received);",
+            "if (WRONG && store.state() instanceof io.apogeemq.store.StoreState.Writable) report(next + count); else $0",
+            "SlaveParts",
+            "follower.close();",
+            "if (WRONG) return; $0"),
+    APPENDS_AFTER_A_POWER_CUT_WITHOUT_FETCHING(
+            Layout.Kind.SYNC_MASTER,
+            "replication/CatchUp",
+            "store.offsets().max() < logEnd",
+            "!WRONG && $0"),
+    KEEPS_RECORDS_BEHIND_A_HOLE(
+            Layout.Kind.SYNC_MASTER,
+            "MemberStore",
+            "closed.truncate(closed.wholeBelow());",
+            "if (!WRONG) $0"),
+    TRUNCATES_BELOW_WHAT_IT_HAS_SHOWN(
+            Layout.Kind.ELECTED,
+            "pull/PullProcessor",
+            "store.hasUnconfirmedTail()",
+            "!WRONG && $0"),
+    IGNORES_ITS_EXPIRED_LEASE(
+            Layout.Kind.ELECTED_UNCLEANLY,
+            "failover/RoleKeeper",
+            "() -> hasLease(epoch)",
+            "$0 || WRONG");
+
+    /** @param source a class, by its path below the package of the broker */
+    record Edit(String source, String piece, String replacement) {}
+
+    @SuppressWarnings("ImmutableEnumChecker") // the list is immutable
+    private final List<Edit> edits;
+
+    private final Layout.Kind shownBy;
+
+    Mistake(Layout.Kind shownBy, String... texts) {
+        this.shownBy = shownBy;
+        this.edits =
+                IntStream.iterate(0, i -> i < texts.length, i -> i + 3)
+                        .mapToObj(i -> new Edit(texts[i], texts[i + 1], texts[i + 2]))
+                        .toList();
+    }
+
+    /** Whether the cluster of a seed is of the kind in which this mistake is looked for. */
+    boolean isTriedWith(long seed) {
+        return Layout.draw(new Timeline(seed)).kind() == shownBy;
+    }
+
+    List<Edit> edits() {
+        return edits;
+    }
+}

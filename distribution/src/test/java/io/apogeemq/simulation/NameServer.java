@@ -1,0 +1,55 @@
+package io.apogeemq.simulation;
+
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.protocol.namesrv.BrokerMemberGroup;
+import io.apogeemq.remoting.protocol.register.RegisterBrokerRequestHeader;
+import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.server.ProcessorTable;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.transport.Connection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** What brokers need of a name server: it names the members that are connected to it. */
+final class NameServer {
+    static final String HOST = "127.0.3.1";
+    static final int PORT = 9876;
+
+    private final Map<Connection, RegisterBrokerRequestHeader> registered = new LinkedHashMap<>();
+
+    void start(Machine machine) {
+        ProcessorTable table =
+                ProcessorTable.builder()
+                        .on(RequestCode.REGISTER_BROKER, this::register)
+                        .on(RequestCode.GET_BROKER_MEMBER_GROUP, this::members)
+                        .build();
+        machine.server(ServerConfig.onPort(PORT), table, ConnectionListener.NONE).start();
+    }
+
+    private void register(RemotingCommand request, Reply reply) {
+        RegisterBrokerRequestHeader broker = RegisterBrokerRequestHeader.read(request.fields());
+        registered.values().removeIf(it -> it.brokerAddr().equals(broker.brokerAddr()));
+        registered.put(reply.connection(), broker);
+        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+    }
+
+    private void members(RemotingCommand request, Reply reply) {
+        registered.keySet().removeIf(connection -> !connection.isOpen());
+        SortedMap<Long, String> addresses = new TreeMap<>();
+        registered.values().forEach(it -> addresses.put(it.brokerId(), it.brokerAddr()));
+        reply.send(
+                RemotingCommand.response(
+                        ResponseCode.SUCCESS,
+                        null,
+                        CommandHeader.EMPTY,
+                        new BrokerMemberGroup(BrokerHost.CLUSTER, BrokerHost.NAME, addresses)
+                                .toJson()));
+    }
+}

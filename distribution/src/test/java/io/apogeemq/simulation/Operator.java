@@ -1,0 +1,147 @@
+package io.apogeemq.simulation;
+
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.message.RecordDecoder;
+import io.apogeemq.namesrv.controller.model.BrokerGroup;
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
+import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.replica.HaStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Changes masters as the guide allows, and looks at brokers. */
+final class Operator {
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    private final SimulatedProcess process;
+    private final Caller client;
+    private final List<BrokerHost> brokers;
+    private final ControllerGroup controllers;
+    private final Promises promises;
+
+    Operator(
+            SimulatedProcess process,
+            List<BrokerHost> brokers,
+            ControllerGroup controllers,
+            Promises promises) {
+        this.process = process;
+        this.client = process.client();
+        this.brokers = brokers;
+        this.controllers = controllers;
+        this.promises = promises;
+    }
+
+    /** Asks the controller for this master, if it has all messages. */
+    void elect(BrokerHost broker) {
+        if (isSafe(broker) && controllers.group().filter(it -> it.epoch() > 0).isPresent()) {
+            askFor(broker);
+        }
+    }
+
+    private boolean isSafe(BrokerHost broker) {
+        return promises.keepers().contains(broker) && !broker.mayLackMessages();
+    }
+
+    private void askFor(BrokerHost broker) {
+        BrokerGroup group = controllers.group().orElseThrow();
+        for (long id : group.members().keySet()) {
+            if (group.address(id).equals(broker.address())) {
+                CommandHeader header =
+                        new ElectMasterRequestHeader(BrokerHost.CLUSTER, BrokerHost.NAME, id, true);
+                controllers
+                        .leaderAddress()
+                        .ifPresent(
+                                leader ->
+                                        client.oneway(
+                                                leader,
+                                                RemotingCommand.request(
+                                                        RequestCode.CONTROLLER_ELECT_MASTER,
+                                                        header)));
+            }
+        }
+    }
+
+    /** Tells a controller that has lost its data who was the master, once all brokers are back. */
+    void watchController() {
+        boolean isWaiting =
+                controllers
+                        .group()
+                        .filter(it -> it.epoch() == 0 && it.members().size() == brokers.size())
+                        .isPresent();
+        if (isWaiting && !promises.keepers().isEmpty()) {
+            askFor(
+                    Stream.concat(Stream.of(promises.master()), brokers.stream())
+                            .filter(this::isSafe)
+                            .findFirst()
+                            .orElse(promises.master()));
+        }
+        process.after(Timeline.SECOND, this::watchController);
+    }
+
+    /** Swaps the roles of a configured master and its slave. */
+    void promoteSlave(long masterDownNanos) {
+        BrokerHost master = promises.master();
+        BrokerHost slave = brokers.get(1 - brokers.indexOf(master));
+        if (slave.isRunning() && !slave.mayLackMessages()) {
+            master.kill(masterDownNanos);
+            master.configure(false);
+            slave.kill(Timeline.SECOND / 2);
+            slave.configure(true);
+            promises.promoted(slave);
+        }
+    }
+
+    // ---- looking; all of it waits
+
+    int slavesInSync() {
+        return ask(
+                        promises.master(),
+                        RemotingCommand.request(
+                                RequestCode.GET_BROKER_HA_STATUS, CommandHeader.EMPTY))
+                .map(status -> HaStatus.fromJson(status.bodyBytes()).inSyncReplicas())
+                .orElse(0);
+    }
+
+    long committedOffset(BrokerHost broker) {
+        CommandHeader header =
+                new QueryConsumerOffsetRequestHeader(Reader.GROUP, Producers.TOPIC, 0, false);
+        return ask(broker, RemotingCommand.request(RequestCode.QUERY_CONSUMER_OFFSET, header))
+                .map(it -> it.fields().requireLong("offset"))
+                .orElse(-1L);
+    }
+
+    /** The names of the messages in the queue. */
+    List<String> queue(BrokerHost broker) {
+        List<String> names = new ArrayList<>();
+        Optional<RemotingCommand> more =
+                ask(broker, Reader.request(GroupName.TOOLS_CONSUMER, 0, 0));
+        while (more.isPresent()) {
+            RecordDecoder.decodeAll(more.get().bodyBytes())
+                    .forEach(it -> names.add(Reader.nameOf(it)));
+            more =
+                    ask(
+                            broker,
+                            Reader.request(
+                                    GroupName.TOOLS_CONSUMER,
+                                    more.get().fields().requireLong("nextBeginOffset"),
+                                    0));
+        }
+        return names;
+    }
+
+    private Optional<RemotingCommand> ask(BrokerHost broker, RemotingCommand request) {
+        return Optional.ofNullable(
+                        process.await(
+                                client.call(broker.address(), request, TIMEOUT)
+                                        .exceptionally(failure -> null)))
+                .filter(response -> response.code() == ResponseCode.SUCCESS);
+    }
+}

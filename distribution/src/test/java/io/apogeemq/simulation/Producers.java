@@ -1,0 +1,195 @@
+package io.apogeemq.simulation;
+
+import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.message.TransactionType;
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.HeaderFields;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
+import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
+import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.server.ProcessorTable;
+import io.apogeemq.remoting.server.Reply;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends plain, delayed, timed and transactional messages, each once. A producer stays with its broker
+ * as long as that acknowledges, as if its route were never updated.
+ */
+final class Producers {
+    static final String TOPIC = "Orders";
+    static final int NAME_LENGTH = 7;
+
+    private static final Logger log = LoggerFactory.getLogger(Producers.class);
+    private static final String GROUP = "producers";
+    private static final int PRODUCERS = 3;
+    private static final byte[] HEARTBEAT =
+            """
+            {"clientID":"producer","consumerDataSet":[],"producerDataSet":[{"groupName":"producers"}]}
+            """
+                    .getBytes(StandardCharsets.US_ASCII);
+
+    private enum Kind {
+        PLAIN,
+        DELAYED,
+        TIMED,
+        HALF
+    }
+
+    private final Timeline time;
+    private final SimulatedProcess process;
+    private final Caller client;
+    private final List<BrokerHost> brokers;
+    private final Promises promises;
+    private int sent;
+    private long lastSuccessAt; // when that message was sent
+    private boolean isStopped;
+
+    Producers(Timeline time, Network network, List<BrokerHost> brokers, Promises promises) {
+        this.time = time;
+        this.brokers = brokers;
+        this.promises = promises;
+        this.process = new SimulatedProcess(time, network, "127.0.4.1");
+        ProcessorTable checks =
+                ProcessorTable.builder()
+                        .on(RequestCode.CHECK_TRANSACTION_STATE, Producers::answerCheck)
+                        .build();
+        this.client = new SimulatedClient(process, network, checks, ConnectionListener.NONE);
+    }
+
+    void start() {
+        for (int i = 0; i < PRODUCERS; i++) {
+            send(time.anyOf(brokers));
+        }
+        heartbeat();
+    }
+
+    void stop() {
+        isStopped = true;
+    }
+
+    long lastSuccessAt() {
+        return lastSuccessAt;
+    }
+
+    private void heartbeat() {
+        client.oneway(
+                promises.master().address(),
+                RemotingCommand.request(RequestCode.HEART_BEAT, CommandHeader.EMPTY, HEARTBEAT));
+        process.after(Timeline.SECOND, this::heartbeat);
+    }
+
+    private void send(BrokerHost broker) {
+        if (isStopped) {
+            return;
+        }
+        Kind kind = time.oneIn(2) ? Kind.PLAIN : time.anyOf(List.of(Kind.values()));
+        String name = kind.name().charAt(0) + Integer.toString(100_000 + sent++);
+        long sentAt = time.now();
+        client.call(broker.address(), request(kind, name), Duration.ofSeconds(3))
+                .whenComplete(
+                        (response, failure) -> {
+                            boolean isOk =
+                                    failure == null && response.code() == ResponseCode.SUCCESS;
+                            if (isOk) {
+                                process.run(
+                                        () ->
+                                                acknowledged(
+                                                        broker,
+                                                        kind,
+                                                        name,
+                                                        sentAt,
+                                                        response.fields()));
+                            }
+                            process.after(
+                                    time.upTo(Timeline.SECOND),
+                                    () -> send(isOk ? broker : time.anyOf(brokers)));
+                        });
+    }
+
+    private RemotingCommand request(Kind kind, String name) {
+        Map<String, String> properties =
+                new TreeMap<>(
+                        switch (kind) {
+                            case PLAIN -> Map.of();
+                            case DELAYED -> Map.of("DELAY", "1");
+                            case TIMED ->
+                                    Map.of(
+                                            "TIMER_DELAY_MS",
+                                            Integer.toString(time.random().nextInt(1, 2000)));
+                            case HALF -> Map.of("TRAN_MSG", "true", "PGROUP", GROUP);
+                        });
+        MessageProperties.Builder all = MessageProperties.builder().put("UNIQ_KEY", name);
+        properties.forEach(all::put);
+        int sysFlag = kind == Kind.HALF ? TransactionType.PREPARED.bits() : 0;
+        SendMessageRequestHeader header =
+                new SendMessageRequestHeader(
+                        GROUP,
+                        TOPIC,
+                        "TBW102",
+                        1,
+                        0,
+                        sysFlag,
+                        process.millis(),
+                        0,
+                        0,
+                        false,
+                        SendMessageRequestHeader.NO_LIMIT,
+                        false,
+                        BrokerHost.NAME);
+        String body = name + "x".repeat((int) time.upTo(3000));
+        return RemotingCommand.request(
+                RequestCode.SEND_MESSAGE_V2,
+                header.asV2(all.build().encode()),
+                body.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private void acknowledged(
+            BrokerHost broker, Kind kind, String name, long sentAt, HeaderFields receipt) {
+        long physicalOffset = Long.parseLong(receipt.requireString("msgId").substring(16), 16);
+        log.info("acknowledged {} by={} at={}", name, broker, physicalOffset);
+        lastSuccessAt = Math.max(lastSuccessAt, sentAt);
+        promises.acknowledged(name, physicalOffset, sentAt);
+        if (kind == Kind.HALF) {
+            RemotingCommand commit =
+                    commit(receipt.requireLong("queueOffset"), physicalOffset, name, false);
+            process.after(
+                    time.upTo(Timeline.SECOND), () -> client.oneway(broker.address(), commit));
+        }
+    }
+
+    private static void answerCheck(RemotingCommand request, Reply reply) {
+        HeaderFields half = request.fields();
+        reply.connection()
+                .oneway(
+                        commit(
+                                half.requireLong("tranStateTableOffset"),
+                                half.requireLong("commitLogOffset"),
+                                half.requireString("msgId"),
+                                true));
+    }
+
+    private static RemotingCommand commit(
+            long queueOffset, long physicalOffset, String name, boolean isChecked) {
+        return RemotingCommand.request(
+                RequestCode.END_TRANSACTION,
+                new EndTransactionRequestHeader(
+                        TOPIC,
+                        GROUP,
+                        queueOffset,
+                        physicalOffset,
+                        EndTransactionRequestHeader.COMMIT,
+                        isChecked,
+                        name,
+                        name));
+    }
+}

@@ -1,0 +1,151 @@
+package io.apogeemq.simulation;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One seed: clients work while faults strike. When the faults are over the cluster must recover by
+ * itself, and all brokers must have the same messages, each once, and none that a consumer has skipped.
+ */
+final class Scenario {
+    private static final Logger log = LoggerFactory.getLogger(Scenario.class);
+    private static final long FAULTY_TIME = 15 * Timeline.SECOND;
+    private static final long RECOVERY_TIME = 10 * Timeline.SECOND;
+
+    private final Timeline time;
+    private final Network network;
+    private final Layout layout;
+    private final List<BrokerHost> brokers = new ArrayList<>();
+    private final Promises promises;
+    private final ControllerGroup controllers;
+    private final Operator operator;
+    private final Producers producers;
+    private final Reader reader;
+
+    private Scenario(Timeline time) {
+        this.time = time;
+        this.network = new Network(time);
+        this.layout = Layout.draw(time);
+        for (int number = 1; number <= layout.brokers(); number++) {
+            brokers.add(new BrokerHost(time, network, layout, number));
+        }
+        this.promises = new Promises(time, layout, brokers);
+        this.controllers =
+                new ControllerGroup(
+                        time,
+                        network,
+                        layout.kind() == Layout.Kind.ELECTED_UNCLEANLY,
+                        promises::decided);
+        this.operator =
+                new Operator(
+                        new SimulatedProcess(time, network, "127.0.4.3"),
+                        brokers,
+                        controllers,
+                        promises);
+        this.producers = new Producers(time, network, brokers, promises);
+        this.reader = new Reader(time, network, brokers, promises);
+    }
+
+    /**
+     * Plays a seed, and returns the fingerprint of its history.
+     *
+     * @param isPrinted whether the logs of all servers are, with simulated times
+     */
+    static long play(long seed, boolean isPrinted) {
+        Timeline time = new Timeline(seed);
+        SimulationLog output = new SimulationLog(time, isPrinted);
+        Scenario scenario = new Scenario(time);
+        try {
+            time.run(scenario::run);
+            return time.fingerprint();
+        } catch (CompletionException e) {
+            throw new AssertionError(
+                    scenario.layout
+                            + ": "
+                            + e.getCause().getMessage()
+                            + "\n  replay: mvn -pl distribution -am package -Dsurefire.failIfNoSpecifiedTests=false -Dtest=SimulationTest -Dcrash.seed="
+                            + seed,
+                    e.getCause());
+        } finally {
+            output.close();
+        }
+    }
+
+    private void run() {
+        log.info("{}", layout);
+        new NameServer().start(new SimulatedProcess(time, network, NameServer.HOST));
+        controllers.restart(0);
+        brokers.forEach(BrokerHost::start);
+        producers.start();
+        reader.start();
+        operator.watchController();
+        watchEpochs();
+        if (!layout
+                .isElected()) { // without a common message, stores can't be told from foreign ones
+            await(() -> outage(0));
+            time.sleep(Timeline.SECOND);
+        }
+
+        new Faults(time, network, layout, brokers, controllers, operator, promises)
+                .play(FAULTY_TIME);
+
+        log.info("the faults are over");
+        long healedAt = time.now();
+        await(() -> outage(healedAt));
+        producers.stop();
+        await(this::difference);
+        promises.checkAll();
+    }
+
+    private void watchEpochs() {
+        promises.checkEpoch();
+        time.after(50 * Timeline.MILLISECOND, this::watchEpochs);
+    }
+
+    /** Waits until there is no problem: an empty text. */
+    private void await(Supplier<String> problem) {
+        long deadline = time.now() + RECOVERY_TIME;
+        for (String now = problem.get(); !now.isEmpty(); now = problem.get()) {
+            time.check(time.now() < deadline, now::toString);
+            time.sleep(Timeline.SECOND / 2);
+        }
+    }
+
+    private String outage(long since) {
+        if (producers.lastSuccessAt() <= since) {
+            return "no send succeeds";
+        }
+        return operator.slavesInSync() == brokers.size() - 1 ? "" : "a slave is not in sync";
+    }
+
+    private String difference() {
+        List<String> queue = operator.queue(promises.master());
+        Set<String> stored = new HashSet<>();
+        List<String> doubled = queue.stream().filter(name -> !stored.add(name)).toList();
+        List<String> lost =
+                promises.names().stream().filter(name -> !stored.contains(name)).toList();
+        List<String> skipped =
+                queue.stream().filter(name -> !reader.received().contains(name)).toList();
+        if (!doubled.isEmpty() || !lost.isEmpty() || !skipped.isEmpty()) {
+            return "doubled " + doubled + ", lost " + lost + ", skipped " + skipped;
+        }
+        for (BrokerHost broker : brokers) {
+            if (!broker.log().equals(promises.master().log())) {
+                return broker + " has another log";
+            }
+            if (operator.committedOffset(broker) != queue.size()) {
+                return broker + " has another consume offset";
+            }
+            if (!operator.queue(broker).equals(queue)) {
+                return broker + " has another queue";
+            }
+        }
+        return "";
+    }
+}

@@ -1,0 +1,304 @@
+package io.apogeemq.simulation;
+
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.common.concurrent.Workers;
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.machine.Link;
+import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.server.ProcessorTable;
+import io.apogeemq.remoting.server.Server;
+import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.transport.Connection;
+import io.apogeemq.store.crash.PowerCut;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** One life of a program on a simulated host: its clock, its threads and its sockets. */
+final class SimulatedProcess implements Machine, Clock {
+    private static final long START_MILLIS = 1_800_000_000_000L;
+
+    private final Timeline time;
+    private final Network network;
+    private final String host;
+    private final double clockRate;
+    private final long nanoOrigin;
+    private final Map<String, Long> stalledUntil = new HashMap<>(); // by thread
+    private BooleanSupplier isStruck = () -> false;
+    private long frozenUntil;
+    private boolean isDead;
+
+    SimulatedProcess(Timeline time, Network network, String host) {
+        this.time = time;
+        this.network = network;
+        this.host = host;
+        this.clockRate = time.random().nextDouble(0.98, 1.02);
+        this.nanoOrigin = time.random().nextLong(1L << 50);
+    }
+
+    String host() {
+        return host;
+    }
+
+    // ---- faults
+
+    boolean isAlive() {
+        return !isDead && !isStruck.getAsBoolean();
+    }
+
+    /** It does nothing more from the moment that a condition holds, even within a task. */
+    void haltWhen(BooleanSupplier condition) {
+        isStruck = condition;
+    }
+
+    void kill() {
+        isDead = true;
+        network.closeAllOf(this);
+    }
+
+    void freeze(long nanos) {
+        frozenUntil = time.now() + nanos;
+    }
+
+    /** Delays one thread, as a slow disk or a busy machine does. */
+    void stall(String thread, long nanos) {
+        stalledUntil.put(thread, time.now() + nanos);
+    }
+
+    // ---- time
+
+    @Override
+    public Clock clock() {
+        return this;
+    }
+
+    @Override
+    public long millis() {
+        return START_MILLIS + (nanoTime() - nanoOrigin) / Timeline.MILLISECOND;
+    }
+
+    @Override
+    public long nanoTime() {
+        return nanoOrigin + (long) (time.now() * clockRate);
+    }
+
+    @Override
+    public <T> T await(CompletableFuture<T> result, Duration timeout) {
+        return await(within(timeout, result.copy()));
+    }
+
+    <T> T await(CompletableFuture<T> result) {
+        if (!result.isDone()) {
+            time.suspend(resume -> result.whenComplete((value, failure) -> run(resume)));
+        }
+        return result.join();
+    }
+
+    /** Fails a future that is not complete in time. */
+    <T> CompletableFuture<T> within(Duration timeout, CompletableFuture<T> result) {
+        after(
+                timeout.toNanos(),
+                () -> {
+                    if (!result.isDone()) {
+                        result.completeExceptionally(new TimeoutException("timed out"));
+                    }
+                });
+        return result;
+    }
+
+    // ---- threads
+
+    void run(Runnable task) {
+        after(0, task);
+    }
+
+    /** Runs a task when this clock has advanced, and a little later, as threads do. */
+    void after(long nanos, Runnable task) {
+        long lateness = 1000 + time.upTo(time.oneIn(100) ? 20 * Timeline.MILLISECOND : 200_000);
+        time.after((long) (nanos / clockRate) + lateness, () -> runNow(task));
+    }
+
+    private void runNow(Runnable task) {
+        if (time.now() < frozenUntil) {
+            after(frozenUntil - time.now(), task);
+        } else if (isAlive()) {
+            time.setActor(host);
+            try {
+                task.run();
+            } catch (PowerCut | RuntimeException e) {
+                if (isAlive()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    @Override
+    public Loop loop(String name, Loop.Turn turn, Consumer<Throwable> onFailure) {
+        return new SimulatedLoop(name, turn, onFailure);
+    }
+
+    @Override
+    public Workers workers(String name, int threads, int queueCapacity) {
+        return new SimulatedExecutor(this);
+    }
+
+    @Override
+    public ScheduledExecutorService scheduler(String name) {
+        return new SimulatedExecutor(this);
+    }
+
+    private final class SimulatedLoop implements Loop {
+        private final String name;
+        private final Turn turn;
+        private final Consumer<Throwable> onFailure;
+        private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+        private Thread running; // null: between turns
+        private long latestPlan;
+        private boolean isWoken = true; // so it is not planned before the start
+        private boolean isClosed;
+
+        SimulatedLoop(String name, Turn turn, Consumer<Throwable> onFailure) {
+            this.name = name;
+            this.turn = turn;
+            this.onFailure = onFailure;
+        }
+
+        @Override
+        public Loop start() {
+            plan(0);
+            return this;
+        }
+
+        @Override
+        public void wake() {
+            if (!isWoken && running == null) {
+                plan(0);
+            }
+            isWoken = true;
+        }
+
+        private void plan(long nanos) {
+            long plan = ++latestPlan;
+            after(
+                    Math.max(nanos, stalledUntil.getOrDefault(name, 0L) - time.now()),
+                    () -> {
+                        if (plan == latestPlan && !isClosed) {
+                            take();
+                        }
+                    });
+        }
+
+        private void take() {
+            running = Thread.currentThread();
+            isWoken = false;
+            try {
+                long wait = turn.take();
+                if (isWoken || wait < Duration.ofHours(1).toNanos()) {
+                    plan(isWoken ? 0 : wait);
+                }
+            } catch (Exception e) {
+                isClosed = true;
+                onFailure.accept(e);
+            }
+            running = null;
+            if (isClosed) {
+                stopped.complete(null);
+            }
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return running == Thread.currentThread();
+        }
+
+        @Override
+        public void close() {
+            isClosed = true;
+            if (running != null && !isCurrent()) {
+                await(stopped);
+            }
+        }
+    }
+
+    // ---- network
+
+    @Override
+    public Caller client(ConnectionListener listener) {
+        return new SimulatedClient(this, network, ProcessorTable.NONE, listener);
+    }
+
+    @Override
+    public Server server(
+            ServerConfig config, ProcessorTable processors, ConnectionListener listener) {
+        String address = host + ':' + config.ports().get(0);
+        List<Connection> connections = new ArrayList<>();
+        return new Server() {
+            @Override
+            public void start() {
+                network.listen(
+                        SimulatedProcess.this,
+                        address,
+                        socket ->
+                                connections.add(
+                                        new SimulatedConnection(socket, processors, listener)));
+            }
+
+            @Override
+            public void drain(Duration timeout) {
+                network.stopListening(address);
+                awaitEnd(
+                        new CompletableFuture<>(),
+                        Duration.ofNanos(time.upTo(timeout.toNanos() / 4)));
+            }
+
+            @Override
+            public void close() {
+                network.stopListening(address);
+                connections.forEach(Connection::close);
+            }
+        };
+    }
+
+    @Override
+    public Link.Port listen(String bindAddress, int port) {
+        Inbox<Link> accepted = new Inbox<>();
+        network.listen(this, host + ':' + port, accepted::add);
+        return new Link.Port() {
+            @Override
+            public Link accept() throws IOException {
+                accepted.await(SimulatedProcess.this);
+                return accepted.items().remove();
+            }
+
+            @Override
+            public void close() {
+                network.stopListening(host + ':' + port);
+                accepted.items().forEach(Link::close);
+                accepted.close();
+            }
+        };
+    }
+
+    @Override
+    public Link connect(String address, Duration timeout) throws IOException {
+        try {
+            return await(network.connect(this, address, timeout));
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof IOException refused
+                    ? refused
+                    : new IOException("connect timed out", e);
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.apogeemq.simulation;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.AppenderBase;
+import org.slf4j.LoggerFactory;
+
+/** Prints the logs of all servers with the simulated time and host, or silences them. */
+final class SimulationLog extends AppenderBase<ILoggingEvent> {
+    private final Logger root = (Logger) LoggerFactory.getLogger("io.apogeemq");
+    private final Level before = root.getLevel();
+    private final Timeline time;
+
+    SimulationLog(Timeline time, boolean isPrinted) {
+        this.time = time;
+        start();
+        root.setLevel(isPrinted ? Level.INFO : Level.OFF);
+        root.setAdditive(false);
+        root.addAppender(this);
+    }
+
+    @Override
+    protected void append(ILoggingEvent event) {
+        System.out.println(time.position() + ' ' + event.getFormattedMessage());
+        System.out.print(ThrowableProxyUtil.asString(event.getThrowableProxy()));
+    }
+
+    void close() {
+        root.detachAppender(this);
+        root.setAdditive(true);
+        root.setLevel(before);
+    }
+}

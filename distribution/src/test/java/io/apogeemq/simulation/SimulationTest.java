@@ -1,0 +1,37 @@
+package io.apogeemq.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.apogeemq.store.crash.SeedRuns;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Plays clusters under faults. {@code -Dcrash.seed} plays one seed again, with the logs of all servers;
+ * {@code -Dcrash.clusters} and {@code -Dcrash.firstSeed} choose others.
+ */
+class SimulationTest {
+    private static final int SEEDS = 200;
+
+    @Test
+    void aClusterKeepsItsPromisesAndRecovers() {
+        Long replayed = Long.getLong("crash.seed");
+        if (replayed != null) {
+            Scenario.play(replayed, true);
+            return;
+        }
+        SeedRuns.playFixed(
+                "clusters",
+                SEEDS,
+                seed -> {
+                    Scenario.play(seed, false);
+                    return 1;
+                });
+    }
+
+    @Test
+    void aSeedAlwaysHasTheSameHistory() {
+        for (long seed = 1; seed <= 5; seed++) {
+            assertEquals(Scenario.play(seed, false), Scenario.play(seed, false), "seed " + seed);
+        }
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * A cluster in one process, decided by one seed: the real brokers and controllers, with simulated time,
+ * threads, network and disks. Only Raft and the name server are replaced by their contracts.
+ *
+ * <p>Begin at {@code Scenario}. {@code Faults} has what goes wrong, {@code Promises} what must hold.
+ *
+ * <p>Threads: one task runs at a time, so nothing here needs a lock.
+ */
+package io.apogeemq.simulation;
