@@ -267,11 +267,17 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
     }
 
     private BrokerRequests.Administration administration() {
+        HaStatusProcessor haStatus =
+                new HaStatusProcessor(replication, slave.map(SlaveParts::follower));
         return new BrokerRequests.Administration(
                 new BrokerAdmin(
                         tables.live(),
                         new RuntimeTable(
-                                store, tables.stats(), master.map(MasterParts::timers), clock)),
+                                store,
+                                tables.stats(),
+                                master.map(MasterParts::timers),
+                                haStatus::rows,
+                                clock)),
                 new GroupAdmin(
                         tables.groups(), tables.offsets(), tables.offsetFile(), tables.stats()),
                 new ConnectionAdmin(tables.consumers(), tables.producers()),
@@ -300,7 +306,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                 new RetentionAdmin(store.retention()),
                 new ViewMessageProcessor(store),
                 new QueryMessageProcessor(store),
-                new HaStatusProcessor(store, replication, slave.map(SlaveParts::follower), clock),
+                haStatus,
                 new EpochProcessor(config.identity(), store, election.map(Election::epochs)));
     }
 

@@ -18,9 +18,11 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * The state of a broker as names and values, in the format of RocketMQ's tools. Our own rows begin
@@ -40,6 +42,7 @@ public final class RuntimeTable {
     private final MessageStore store;
     private final BrokerStats stats;
     private final Optional<Timers> timers;
+    private final Supplier<Map<String, String>> replication;
     private final Clock clock;
     private final long startedMillis;
 
@@ -47,9 +50,15 @@ public final class RuntimeTable {
      * The uptime starts now.
      *
      * @param timers of a master
+     * @param replication its rows
      */
     public RuntimeTable(
-            MessageStore store, BrokerStats stats, Optional<Timers> timers, Clock clock) {
+            MessageStore store,
+            BrokerStats stats,
+            Optional<Timers> timers,
+            Supplier<Map<String, String>> replication,
+            Clock clock) {
+        this.replication = requireNonNull(replication, "replication");
         this.store = requireNonNull(store, "store");
         this.stats = requireNonNull(stats, "stats");
         this.timers = requireNonNull(timers, "timers");
@@ -59,7 +68,7 @@ public final class RuntimeTable {
 
     /** All rows. */
     SortedMap<String, String> rows() {
-        SortedMap<String, String> rows = new TreeMap<>();
+        SortedMap<String, String> rows = new TreeMap<>(replication.get());
         addIdentity(rows);
         addTraffic(rows);
         addStore(rows);

@@ -7,6 +7,8 @@ import java.util.function.BooleanSupplier;
  * By what right a broker is the master.
  *
  * @param epoch number of its term; 0 if its configuration says so
+ * @param reason for operators
+ * @param isClean whether it is known to have all that earlier masters have shown
  * @param others ids of the other in-sync members: only the controller can release the master from
  *     waiting for them
  * @param isCurrent whether the controller has named this master recently: needed to acknowledge
@@ -14,9 +16,15 @@ import java.util.function.BooleanSupplier;
  * @param onChange to be called when a slave joins or leaves
  */
 public record Leadership(
-        int epoch, Set<Long> others, BooleanSupplier isCurrent, Runnable onChange) {
+        int epoch,
+        String reason,
+        boolean isClean,
+        Set<Long> others,
+        BooleanSupplier isCurrent,
+        Runnable onChange) {
     /** The configuration makes this broker the master. */
-    public static final Leadership CONFIGURED = new Leadership(0, Set.of(), () -> true, () -> {});
+    public static final Leadership CONFIGURED =
+            new Leadership(0, "its configuration says so", false, Set.of(), () -> true, () -> {});
 
     public Leadership {
         others = Set.copyOf(others);

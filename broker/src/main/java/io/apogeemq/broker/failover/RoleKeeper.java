@@ -198,7 +198,7 @@ public final class RoleKeeper implements AutoCloseable {
         requireOurs(now.master());
         if (now.master().masterBrokerId() == id) {
             leaseFromNanos = sent;
-            lead(now.master().masterEpoch(), now.inSync());
+            lead(now.master(), now.inSync());
         } else {
             leadingEpoch = 0;
             master =
@@ -240,11 +240,21 @@ public final class RoleKeeper implements AutoCloseable {
         }
     }
 
-    private void lead(int epoch, SyncStateSet inSync) throws IOException {
+    private void lead(MasterHeader elected, SyncStateSet inSync) throws IOException {
+        int epoch = elected.masterEpoch();
         if (epoch != leadingEpoch) {
             leadingEpoch = epoch;
             master = Optional.empty();
-            broker.lead(new Leadership(epoch, others(inSync), () -> hasLease(epoch), this::wake));
+            // An election that this log has missed may not have been clean.
+            boolean isClean = elected.reason().isClean() && broker.epoch() == epoch - 1;
+            broker.lead(
+                    new Leadership(
+                            epoch,
+                            elected.reason().text(),
+                            isClean,
+                            others(inSync),
+                            () -> hasLease(epoch),
+                            this::wake));
         }
         Optional<Slaves> slaves = broker.slaves(epoch);
         if (slaves.isPresent()) {

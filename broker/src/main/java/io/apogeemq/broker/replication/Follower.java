@@ -6,10 +6,12 @@ import io.apogeemq.broker.failover.Master;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.store.MessageStore;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -41,6 +43,7 @@ public final class Follower implements AutoCloseable {
     private final StoreChanges changes;
     private final Clock clock;
     private final Machine machine;
+    private final LastChange lastChange;
     private final Loop thread;
 
     private volatile State state = new State("looking for the master", Optional.empty());
@@ -80,6 +83,7 @@ public final class Follower implements AutoCloseable {
         this.changes = changes;
         this.machine = machine;
         this.clock = machine.clock();
+        this.lastChange = new LastChange(clock, "became a slave");
         this.thread =
                 machine.loop(
                         "ha-follow",
@@ -174,6 +178,7 @@ public final class Follower implements AutoCloseable {
             connectedNanos = clock.nanoTime();
             lastProblem = "";
             state = new State("following", Optional.of(from));
+            lastChange.note("connected to master " + from);
             log.info("following the master master={} from={}", from, store.offsets().max());
         }
     }
@@ -191,6 +196,7 @@ public final class Follower implements AutoCloseable {
         state = new State(text, at);
         if (!text.equals(lastProblem) && !isClosing) {
             lastProblem = text;
+            lastChange.note(text);
             log.warn("not following a master, trying again every second why={}", text);
         }
     }
@@ -215,31 +221,35 @@ public final class Follower implements AutoCloseable {
         }
     }
 
-    /** Time since the master was last heard; zero if not connected. */
-    Duration silence() {
+    HaStatus status() {
         LogReceiver connected = stream;
-        return connected == null ? Duration.ZERO : Duration.ofNanos(connected.silenceNanos());
+        long silence =
+                connected == null ? 0 : Duration.ofNanos(connected.silenceNanos()).toMillis();
+        long masterEnd = connected == null ? 0 : Math.max(masterEndAtStart, connected.masterEnd());
+        long end = store.offsets().max();
+        State now = state;
+        HaStatus.Master followed =
+                new HaStatus.Master(
+                        now.master().orElse(""), end, clock.millis() - silence, connected != null);
+        return new HaStatus(
+                false,
+                masterEnd,
+                0,
+                List.of(),
+                followed,
+                now.text(),
+                epochs.map(it -> it.at(end)).orElse(0),
+                lastChange.text());
     }
 
     public State state() {
         return state;
     }
 
-    /** Whether this replica is connected to its master. */
-    public boolean isFollowing() {
-        return stream != null;
-    }
-
     /** The link over which the log comes now. */
     Optional<MasterLink> link() {
         MasterLink latest = link;
-        return isFollowing() ? Optional.ofNullable(latest) : Optional.empty();
-    }
-
-    /** End of the master's log, as far as it is known; 0 if not connected. */
-    public long masterEnd() {
-        LogReceiver connected = stream;
-        return connected == null ? 0 : Math.max(masterEndAtStart, connected.masterEnd());
+        return stream != null ? Optional.ofNullable(latest) : Optional.empty();
     }
 
     @Override

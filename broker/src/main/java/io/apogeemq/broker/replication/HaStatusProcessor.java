@@ -1,15 +1,16 @@
 package io.apogeemq.broker.replication;
 
-import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
-import io.apogeemq.store.MessageStore;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Shows operators the replicas of a master, or the master of a slave: GET_BROKER_HA_STATUS (907).
@@ -17,46 +18,52 @@ import java.util.Optional;
  * <p>Threads: any.
  */
 public final class HaStatusProcessor implements RequestProcessor {
-    private final MessageStore store;
+
     private final Replication replication;
     private final Optional<Follower> follower;
-    private final Clock clock;
 
     /**
      * @param follower on a slave
      */
-    public HaStatusProcessor(
-            MessageStore store, Replication replication, Optional<Follower> follower, Clock clock) {
-        this.store = store;
+    public HaStatusProcessor(Replication replication, Optional<Follower> follower) {
+
         this.replication = replication;
         this.follower = follower;
-        this.clock = clock;
     }
 
     @Override
     public void process(RemotingCommand request, Reply reply) {
-        HaStatus status = follower.map(this::ofSlave).orElseGet(this::ofMaster);
+
         reply.send(
                 RemotingCommand.response(
-                        ResponseCode.SUCCESS, null, CommandHeader.EMPTY, status.toJson()));
+                        ResponseCode.SUCCESS, null, CommandHeader.EMPTY, status().toJson()));
     }
 
-    private HaStatus ofMaster() {
-        long end = store.offsets().max();
-        List<HaStatus.Replica> replicas = replication.status(end);
-        int inSync = (int) replicas.stream().filter(HaStatus.Replica::isInSync).count();
-        return new HaStatus(true, end, inSync, replicas, HaStatus.Master.NONE, replication.state());
+    private HaStatus status() {
+        return follower.map(Follower::status).orElseGet(replication::status);
     }
 
-    private HaStatus ofSlave(Follower slave) {
-        Follower.State state = slave.state();
-        String address = state.master().orElse("");
-        HaStatus.Master master =
-                new HaStatus.Master(
-                        address,
-                        store.offsets().max(),
-                        clock.millis() - slave.silence().toMillis(),
-                        slave.isFollowing());
-        return new HaStatus(false, slave.masterEnd(), 0, List.of(), master, state.text());
+    /** The same as rows of the broker's status. The lag of a master is that of its slowest slave. */
+    public Map<String, String> rows() {
+        HaStatus now = status();
+        List<HaStatus.Replica> slaves = now.replicas();
+        Map<String, String> rows = new TreeMap<>();
+        rows.put("apogee.haRole", now.isMaster() ? "master" : "slave");
+        rows.put("apogee.haEpoch", Integer.toString(now.epoch()));
+        rows.put("apogee.haState", now.state());
+        rows.put("apogee.haLastChange", now.lastChange());
+        if (now.isMaster()) {
+            long bytes = slaves.stream().mapToLong(HaStatus.Replica::bytesBehind).max().orElse(0);
+            long millis = slaves.stream().mapToLong(HaStatus.Replica::millisBehind).max().orElse(0);
+            List<String> inSync =
+                    slaves.stream()
+                            .filter(HaStatus.Replica::isInSync)
+                            .map(HaStatus.Replica::address)
+                            .toList();
+            rows.put("apogee.haSlavesInSync", inSync.isEmpty() ? "none" : String.join(",", inSync));
+            rows.put("apogee.haLagBytes", Long.toString(bytes));
+            rows.put("apogee.haLagSeconds", String.format(Locale.ROOT, "%.3f", millis / 1000.0));
+        }
+        return rows;
     }
 }

@@ -5,9 +5,11 @@ import io.apogeemq.broker.failover.Slaves;
 import io.apogeemq.broker.send.Replicas;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageStore;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -49,6 +51,7 @@ final class InSyncSet implements Replicas, Slaves {
     private final MessageStore store;
     private final Predicate<String> hasEnded;
     private final Clock clock;
+    private final LastChange lastChange;
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<Long, Lost> lost = new HashMap<>(); // by id; guarded by lock
     private final Set<Long> held = new HashSet<>(); // ids that might be elected; guarded by lock
@@ -67,7 +70,7 @@ final class InSyncSet implements Replicas, Slaves {
     /** One connected replica. */
     final class Replica {
         private final long id;
-        private final String address;
+        private final String address; // for clients; of RocketMQ's slaves that of the connection
         private volatile long end; // it has persisted everything below
         private volatile boolean isMember; // whether it may count as in sync
         private volatile boolean isInSync; // written under lock
@@ -86,11 +89,6 @@ final class InSyncSet implements Replicas, Slaves {
             this.goal = store.offsets().max();
             this.goalNanos = clock.nanoTime();
             this.keptUpNanos = goalNanos - config.maxLag().toNanos();
-        }
-
-        /** For clients; of RocketMQ's slaves the address of the connection. */
-        String address() {
-            return address;
         }
 
         long end() {
@@ -136,6 +134,14 @@ final class InSyncSet implements Replicas, Slaves {
             store.confirm();
         }
 
+        private HaStatus.Replica status(long logEnd) {
+            long bytes = Math.max(0, logEnd - end);
+            long millis =
+                    bytes == 0 ? 0 : Duration.ofNanos(clock.nanoTime() - keptUpNanos).toMillis();
+            boolean counts = isInSync && (!leadership.isElected() || granted.contains(id));
+            return new HaStatus.Replica(address, end, bytes, millis, counts, 0);
+        }
+
         private boolean keepsUp(long now, long written) {
             return end >= written || now - keptUpNanos < config.maxLag().toNanos();
         }
@@ -153,6 +159,7 @@ final class InSyncSet implements Replicas, Slaves {
         this.store = store;
         this.hasEnded = hasEnded;
         this.clock = clock;
+        this.lastChange = new LastChange(clock, "became the master: " + leadership.reason());
         leadership.others().forEach(id -> lost.put(id, new Lost("", clock.nanoTime())));
         grant(leadership.others());
     }
@@ -229,6 +236,7 @@ final class InSyncSet implements Replicas, Slaves {
             lock.unlock();
         }
         store.confirm();
+        lastChange.note("slave " + replica.address + (isInSync ? " joined: " : " left: ") + why);
         if (isInSync) {
             log.info("slave is in sync slave={} why={} inSync={}", replica.address, why, inSync);
         } else {
@@ -337,11 +345,6 @@ final class InSyncSet implements Replicas, Slaves {
                 });
     }
 
-    /** Whether a replica is in sync, and can be elected if masters are. */
-    boolean counts(Replica replica) {
-        return leadership.isElected() ? granted.contains(replica.id) : replica.isInSync;
-    }
-
     List<Replica> replicas() {
         return replicas;
     }
@@ -412,16 +415,38 @@ final class InSyncSet implements Replicas, Slaves {
                                         + "', the master included; 'mqadmin haStatus' shows them"));
     }
 
-    /** One line for operators. */
-    String state() {
+    // ---- operators
+
+    HaStatus status() {
+        long logEnd = store.offsets().max();
+        List<HaStatus.Replica> all = replicas.stream().map(it -> it.status(logEnd)).toList();
+        int counted = (int) all.stream().filter(HaStatus.Replica::isInSync).count();
+        String state = state() + "; master because " + leadership.reason();
+        return new HaStatus(
+                true,
+                logEnd,
+                counted,
+                all,
+                HaStatus.Master.NONE,
+                state,
+                leadership.epoch(),
+                lastChange.text());
+    }
+
+    private String state() {
         if (!config.isSynchronous()) {
             return "asynchronous: messages are acknowledged without waiting for slaves";
+        }
+        if (shortage().isPresent()) {
+            return "refusing messages: too few slaves are in sync";
         }
         if (hasMembers()) {
             return "synchronous: messages are acknowledged when all slaves in sync have them";
         }
         return leadership.isElected()
                 ? "alone: messages are acknowledged while the controller confirms this master"
-                : "synchronous, but no slave is in sync: producers get SLAVE_NOT_AVAILABLE";
+                : config.mayDegrade()
+                        ? "degraded: no slave is in sync, messages are acknowledged without one"
+                        : "synchronous, but no slave is in sync: producers get SLAVE_NOT_AVAILABLE";
     }
 }

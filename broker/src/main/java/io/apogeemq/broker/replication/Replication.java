@@ -236,22 +236,8 @@ public final class Replication implements AutoCloseable {
         }
     }
 
-    List<HaStatus.Replica> status(long logEnd) {
-        return inSync.replicas().stream()
-                .map(
-                        replica ->
-                                new HaStatus.Replica(
-                                        replica.address(),
-                                        replica.end(),
-                                        Math.max(0, logEnd - replica.end()),
-                                        inSync.counts(replica),
-                                        0))
-                .toList();
-    }
-
-    /** One line for operators. */
-    String state() {
-        return inSync.state();
+    HaStatus status() {
+        return inSync.status();
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.common.concurrent.ManualClock;
+import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreFixture;
 import java.nio.file.Path;
@@ -64,6 +65,9 @@ class InSyncSetTest {
         clock.advance(MAX_LAG.minusMillis(1));
         set.expire();
         assertEquals(1, set.size());
+        assertEquals(
+                new HaStatus.Replica("replica-1", 0, end, 1999, true, 0),
+                set.status().replicas().get(0));
 
         clock.advance(Duration.ofMillis(1));
         set.expire();
@@ -232,7 +236,7 @@ class InSyncSetTest {
     }
 
     private InSyncSet elected(Set<Long> others) {
-        return set(1, false, new Leadership(1, others, () -> hasLease, () -> {}));
+        return set(1, false, new Leadership(1, "elected", true, others, () -> hasLease, () -> {}));
     }
 
     private InSyncSet set(int minCopies, boolean mayDegrade, Leadership leadership) {

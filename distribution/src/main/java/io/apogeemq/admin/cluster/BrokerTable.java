@@ -5,6 +5,7 @@ import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -15,6 +16,10 @@ import java.util.Locale;
 record BrokerTable(List<BrokerRow> rows, boolean showsDays, long nowMillis) implements JsonBody {
     private static final double MILLIS_PER_HOUR = 3_600_000.0;
     private static final double TEN_THOUSAND = 10_000.0;
+
+    /** Names of columns, and of the rows of a broker's status behind {@code apogee.ha}. */
+    private static final List<String> REPLICATION =
+            List.of("Role", "Epoch", "LagBytes", "LagSeconds", "SlavesInSync");
 
     BrokerTable {
         rows = List.copyOf(rows);
@@ -43,21 +48,33 @@ record BrokerTable(List<BrokerRow> rows, boolean showsDays, long nowMillis) impl
                         .column("#Hour", 12)
                         .column("#SPACE", 8)
                         .column("#ACTIVATED", 10);
+        boolean isReplicated =
+                rows.stream()
+                        .anyMatch(
+                                row ->
+                                        row.text("apogee.haRole").equals("slave")
+                                                || row.number("apogee.haEpoch") > 0);
+        List<String> more = isReplicated ? REPLICATION : List.of();
+        more.forEach(name -> table.column('#' + name, 7));
         for (BrokerRow row : rows) {
             BrokerNode broker = row.broker();
-            table.row(
-                    broker.cluster(),
-                    broker.brokerName(),
-                    broker.brokerId(),
-                    broker.address(),
-                    row.hasAnswered() ? row.text("brokerVersionDesc") : "-",
-                    inLoad(row),
-                    outLoad(row),
-                    timer(row),
-                    row.number("pageCacheLockTimeMills"),
-                    text("%.2f", hours(row)),
-                    text("%.4f", row.decimal("commitLogDiskRatio")),
-                    isActive(row));
+            List<Object> cells =
+                    new ArrayList<>(
+                            List.of(
+                                    broker.cluster(),
+                                    broker.brokerName(),
+                                    broker.brokerId(),
+                                    broker.address(),
+                                    row.hasAnswered() ? row.text("brokerVersionDesc") : "-",
+                                    inLoad(row),
+                                    outLoad(row),
+                                    timer(row),
+                                    row.number("pageCacheLockTimeMills"),
+                                    text("%.2f", hours(row)),
+                                    text("%.4f", row.decimal("commitLogDiskRatio")),
+                                    isActive(row)));
+            more.forEach(name -> cells.add(row.status().getOrDefault("apogee.ha" + name, "-")));
+            table.row(cells.toArray());
         }
         table.print(out);
     }
@@ -105,8 +122,10 @@ record BrokerTable(List<BrokerRow> rows, boolean showsDays, long nowMillis) impl
                     .member("pageCacheWaitMillis", row.number("pageCacheLockTimeMills"))
                     .member("pullQueueSize", row.number("pullThreadPoolQueueSize"))
                     .member("sendQueueSize", row.number("sendThreadPoolQueueSize"))
-                    .member("version", row.text("brokerVersionDesc"))
-                    .endObject();
+                    .member("version", row.text("brokerVersionDesc"));
+            REPLICATION.forEach(
+                    name -> out.memberUnlessEmpty("ha" + name, row.text("apogee.ha" + name)));
+            out.endObject();
         }
         out.endArray().endObject();
     }

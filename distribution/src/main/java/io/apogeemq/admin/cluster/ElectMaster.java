@@ -44,6 +44,7 @@ public final class ElectMaster {
                         json.beginObject()
                                 .member("brokerName", name)
                                 .member("clusterName", cluster)
+                                .memberUnlessEmpty("electionReason", master.reason().wireName())
                                 .member("masterAddress", master.masterAddress())
                                 .member("masterBrokerId", master.masterBrokerId())
                                 .member("masterEpoch", master.masterEpoch())
@@ -55,6 +56,7 @@ public final class ElectMaster {
                     out.println("#BrokerMasterAddr\t" + master.masterAddress());
                     out.println("#MasterEpoch\t" + master.masterEpoch());
                     out.println("#SyncStateSetEpoch\t" + master.syncStateSetEpoch());
+                    out.println("#ElectedBecause\t" + master.reason().text());
                 });
     }
 }

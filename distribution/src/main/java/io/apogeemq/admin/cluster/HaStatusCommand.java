@@ -10,6 +10,7 @@ import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.commons.cli.Options;
@@ -48,6 +49,8 @@ public final class HaStatusCommand {
         }
         if (!status.state().isEmpty()) {
             out.println("#State\t" + status.state());
+            out.println("#Epoch\t" + status.epoch());
+            out.println("#LastChange\t" + status.lastChange());
         }
         out.println();
     }
@@ -62,13 +65,18 @@ public final class HaStatusCommand {
                         .column("#SlaveAddr", 32)
                         .column("#SlaveAckOffset", 16)
                         .column("#Diff", 16)
-                        .column("#Status", 14);
+                        .column("#Status", 14)
+                        .column("#Lag(s)", 8);
         for (HaStatus.Replica replica : status.replicas()) {
             table.row(
                     replica.address(),
                     replica.logEnd(),
                     replica.bytesBehind(),
-                    replica.isInSync() ? "OK" : "Fall Behind");
+                    replica.isInSync() ? "OK" : "Fall Behind",
+                    // RocketMQ's brokers, which have no state, don't tell it.
+                    status.state().isEmpty()
+                            ? "-"
+                            : String.format(Locale.ROOT, "%.3f", replica.millisBehind() / 1000.0));
         }
         table.print(out);
     }

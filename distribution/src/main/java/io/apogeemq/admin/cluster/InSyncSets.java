@@ -83,6 +83,7 @@ public final class InSyncSets {
         out.println("#MasterEpoch\t" + group.masterEpoch());
         out.println("#SyncStateSetEpoch\t" + group.syncStateSetEpoch());
         out.println("#SyncStateSetNums\t" + group.inSyncReplicas().size());
+        out.println("#ElectedBecause\t" + group.reason().text());
         print(out, "InSyncReplica", group.inSyncReplicas());
         print(out, "NotInSyncReplica", group.notInSyncReplicas());
         out.println();

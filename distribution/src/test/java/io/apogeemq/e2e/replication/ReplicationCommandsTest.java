@@ -53,6 +53,12 @@ class ReplicationCommandsTest {
                         .objectOrEmpty(master.address())
                         .requireInt("inSyncSlaveNums"));
         assertTrue(brokers.out().matches("(?s).* 1 +" + slave.address() + " .*"), brokers.out());
+        assertTrue(
+                brokers.out().matches("(?s).* master +0 +0 +0.000 +" + slave.address() + ".*"),
+                brokers.out());
+        assertTrue(
+                all.out().contains("slave " + slave.address() + " joined: it has caught up"),
+                all.out());
         assertEquals(1, epochs.exitCode());
         assertTrue(epochs.err().contains("enableControllerMode"), epochs.err());
     }
@@ -77,12 +83,29 @@ class ReplicationCommandsTest {
         assertTrue(before.outLines().contains("#MasterAddr\t" + a.address()), before.out());
         assertTrue(before.outLines().contains("#SyncStateSetNums\t2"), before.out());
         assertDone(elected);
+        assertTrue(
+                elected.outLines().contains("#ElectedBecause\tan operator chose it"),
+                elected.out());
         assertTrue(elected.outLines().contains("#BrokerMasterAddr\t" + b.address()), elected.out());
         assertDone(epochs);
         assertTrue(
                 epochs.out().contains("#Epoch: EpochEntry{epoch=2, startOffset=0"), epochs.out());
         assertEquals(1, nobody.exitCode());
         assertTrue(nobody.err().contains("has no member 9"), nobody.err());
+    }
+
+    @Test
+    void theStatusOfAMasterSaysWhyASlaveHasLeft() {
+        BrokerServer master = group.startMaster("a");
+        BrokerServer slave = group.startSlave("b", 1);
+        awaitMaster(master);
+
+        group.stop("b");
+        awaitStatus(master, 0);
+
+        String status = run("brokerStatus", "-b", master.address()).out();
+        assertTrue(status.matches("(?s).*haSlavesInSync +: none.*"), status);
+        assertTrue(status.contains("slave " + slave.address() + " left: "), status);
     }
 
     private void awaitMaster(BrokerServer broker) {

@@ -209,12 +209,13 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
         if (answer.isSuccess()) {
             BrokerGroup group = answer.group().orElseThrow();
             log.info(
-                    "elected master broker={} id={} address={} epoch={} inSync={}",
+                    "elected master broker={} id={} address={} epoch={} inSync={} why={}",
                     group.name(),
                     group.master(),
                     group.address(group.master()),
                     group.epoch(),
-                    group.inSync());
+                    group.inSync(),
+                    group.reason().text());
         }
     }
 

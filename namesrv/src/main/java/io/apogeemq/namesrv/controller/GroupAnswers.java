@@ -21,7 +21,8 @@ final class GroupAnswers {
                         group.master(),
                         group.address(group.master()),
                         group.epoch(),
-                        group.inSyncEpoch())
+                        group.inSyncEpoch(),
+                        group.reason())
                 : MasterHeader.NONE;
     }
 
@@ -53,6 +54,7 @@ final class GroupAnswers {
                 group.master(),
                 group.address(group.master()),
                 group.epoch(),
+                group.reason(),
                 group.inSyncEpoch(),
                 inSync,
                 others);

@@ -10,6 +10,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.protocol.controller.CleanBrokerDataRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
+import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
 import io.apogeemq.remoting.protocol.controller.RegisterToControllerRequestHeader;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
@@ -85,7 +86,8 @@ class ControllerServerTest {
         while (notice != null && notice.masterBrokerId() == 1) { // from before
             notice = two.notices.poll(30, TimeUnit.SECONDS);
         }
-        assertEquals(new MasterHeader(2, two.address(), 2, 3), notice);
+        assertEquals(
+                new MasterHeader(2, two.address(), 2, 3, ElectionReason.MASTER_FAILED), notice);
         assertEquals(notice, two.heartbeat(2, 0, LONG));
     }
 
@@ -126,7 +128,8 @@ class ControllerServerTest {
 
         controllers.stop(first);
 
-        MasterHeader master = new MasterHeader(1, brokers.get(0).address(), 1, 2);
+        MasterHeader master =
+                new MasterHeader(1, brokers.get(0).address(), 1, 2, ElectionReason.FIRST);
         assertEquals(master, brokers.get(0).heartbeat(1, 0, LONG));
         controllers.start(first);
         controllers.stop(controllers.leader());

@@ -6,6 +6,7 @@ import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.JsonValue;
+import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -20,6 +21,7 @@ import java.util.TreeSet;
  * @param nextId id of the next new member; ids are never used twice
  * @param master {@link #NO_BROKER} while there is none; else a member of the in-sync set
  * @param epoch number of the master's term; 0 if there was never a master
+ * @param reason of the last election
  * @param inSync ids of the members that have every confirmed message
  * @param inSyncEpoch number of changes of the in-sync set
  */
@@ -30,6 +32,7 @@ public record BrokerGroup(
         long nextId,
         long master,
         int epoch,
+        ElectionReason reason,
         SortedSet<Long> inSync,
         int inSyncEpoch)
         implements JsonBody {
@@ -59,6 +62,7 @@ public record BrokerGroup(
                 FIRST_ID,
                 NO_BROKER,
                 0,
+                ElectionReason.UNKNOWN,
                 Collections.emptySortedSet(),
                 0);
     }
@@ -83,6 +87,7 @@ public record BrokerGroup(
                 Math.max(nextId, id + 1),
                 master,
                 epoch,
+                reason,
                 inSync,
                 inSyncEpoch);
     }
@@ -99,23 +104,24 @@ public record BrokerGroup(
                 nextId,
                 ids.contains(master) ? NO_BROKER : master,
                 epoch,
+                reason,
                 leftInSync,
                 isSetChanged ? inSyncEpoch + 1 : inSyncEpoch);
     }
 
     BrokerGroup withoutMaster() {
         return new BrokerGroup(
-                cluster, name, members, nextId, NO_BROKER, epoch, inSync, inSyncEpoch);
+                cluster, name, members, nextId, NO_BROKER, epoch, reason, inSync, inSyncEpoch);
     }
 
-    BrokerGroup withMaster(long id, int newEpoch, SortedSet<Long> newInSync) {
+    BrokerGroup withMaster(long id, int newEpoch, ElectionReason why, SortedSet<Long> newInSync) {
         return new BrokerGroup(
-                cluster, name, members, nextId, id, newEpoch, newInSync, inSyncEpoch + 1);
+                cluster, name, members, nextId, id, newEpoch, why, newInSync, inSyncEpoch + 1);
     }
 
     BrokerGroup withInSync(SortedSet<Long> newInSync) {
         return new BrokerGroup(
-                cluster, name, members, nextId, master, epoch, newInSync, inSyncEpoch + 1);
+                cluster, name, members, nextId, master, epoch, reason, newInSync, inSyncEpoch + 1);
     }
 
     public static BrokerGroup read(JsonObject in) {
@@ -127,6 +133,7 @@ public record BrokerGroup(
                 in.requireLong("nextId"),
                 in.requireLong("master"),
                 in.requireInt("epoch"),
+                ElectionReason.named(in.stringOr("electionReason", "")),
                 new TreeSet<>(in.arrayOrEmpty("inSync").toList(JsonValue::asLong)),
                 in.requireInt("inSyncEpoch"));
     }
@@ -140,6 +147,7 @@ public record BrokerGroup(
     public void write(JsonOut out) {
         out.beginObject()
                 .member("cluster", cluster)
+                .memberUnlessEmpty("electionReason", reason.wireName())
                 .member("epoch", epoch)
                 .integers("inSync", inSync)
                 .member("inSyncEpoch", inSyncEpoch)

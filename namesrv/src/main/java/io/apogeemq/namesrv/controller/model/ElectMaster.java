@@ -6,6 +6,7 @@ import io.apogeemq.namesrv.controller.model.LiveMember.Condition;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -156,7 +157,27 @@ public record ElectMaster(
             }
         }
         inSync.add(best.id());
-        return group.withMaster(best.id(), latest + 1, inSync);
+        return group.withMaster(best.id(), latest + 1, reason(best, group), inSync);
+    }
+
+    private ElectionReason reason(LiveMember best, BrokerGroup group) {
+        boolean isInSync = group.inSync().contains(best.id());
+        boolean isReady = best.condition() == Condition.READY;
+        if (wanted != BrokerGroup.NO_BROKER) {
+            return isInSync && isReady ? ElectionReason.OPERATOR : ElectionReason.FORCED;
+        }
+        if (!isInSync) {
+            return group.epoch() == 0 ? ElectionReason.FIRST : ElectionReason.UNCLEAN;
+        }
+        if (!isReady) {
+            return ElectionReason.LONGEST_LOG;
+        }
+        if (!group.hasMaster()) {
+            return ElectionReason.MASTER_RESTARTED;
+        }
+        return live.stream().anyMatch(it -> it.id() == group.master())
+                ? ElectionReason.MASTER_LEFT
+                : ElectionReason.MASTER_FAILED;
     }
 
     private String whyNobody(BrokerGroup group, List<LiveMember> members) {

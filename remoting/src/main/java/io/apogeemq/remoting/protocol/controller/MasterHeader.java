@@ -13,14 +13,19 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-ha-controller, section 4.
  */
 public record MasterHeader(
-        long masterBrokerId, String masterAddress, int masterEpoch, int syncStateSetEpoch)
+        long masterBrokerId,
+        String masterAddress,
+        int masterEpoch,
+        int syncStateSetEpoch,
+        ElectionReason reason)
         implements CommandHeader {
 
     /** There is no master. */
     public static final int NO_VALUE = -1;
 
     /** The header without a master. */
-    public static final MasterHeader NONE = new MasterHeader(NO_VALUE, "", NO_VALUE, NO_VALUE);
+    public static final MasterHeader NONE =
+            new MasterHeader(NO_VALUE, "", NO_VALUE, NO_VALUE, ElectionReason.UNKNOWN);
 
     public MasterHeader {
         Objects.requireNonNull(masterAddress, "masterAddress");
@@ -31,7 +36,8 @@ public record MasterHeader(
                 in.longOr("masterBrokerId", NO_VALUE),
                 in.stringOr("masterAddress", ""),
                 in.intOr("masterEpoch", NO_VALUE),
-                in.intOr("syncStateSetEpoch", NO_VALUE));
+                in.intOr("syncStateSetEpoch", NO_VALUE),
+                ElectionReason.named(in.stringOr("electionReason", "")));
     }
 
     @Override
@@ -46,5 +52,6 @@ public record MasterHeader(
         if (syncStateSetEpoch != NO_VALUE) {
             out.put("syncStateSetEpoch", syncStateSetEpoch);
         }
+        out.put("electionReason", WireText.orAbsent(reason.wireName()));
     }
 }

@@ -37,6 +37,7 @@ public record SyncStateData(Map<String, Group> replicasInfoTable) implements Jso
             long masterBrokerId,
             String masterAddress, // empty: no master
             int masterEpoch,
+            ElectionReason reason,
             int syncStateSetEpoch,
             List<Replica> inSyncReplicas,
             List<Replica> notInSyncReplicas)
@@ -53,6 +54,7 @@ public record SyncStateData(Map<String, Group> replicasInfoTable) implements Jso
                     in.longOr("masterBrokerId", MasterHeader.NO_VALUE),
                     in.stringOr("masterAddress", ""),
                     in.intOr("masterEpoch", 0),
+                    ElectionReason.named(in.stringOr("electionReason", "")),
                     in.intOr("syncStateSetEpoch", 0),
                     in.arrayOrEmpty("inSyncReplicas").toObjects(Replica::read),
                     in.arrayOrEmpty("notInSyncReplicas").toObjects(Replica::read));
@@ -61,6 +63,7 @@ public record SyncStateData(Map<String, Group> replicasInfoTable) implements Jso
         @Override
         public void write(JsonOut out) {
             out.beginObject()
+                    .memberUnlessEmpty("electionReason", reason.wireName())
                     .objects("inSyncReplicas", inSyncReplicas)
                     .memberUnlessEmpty("masterAddress", masterAddress)
                     .member("masterBrokerId", masterBrokerId)

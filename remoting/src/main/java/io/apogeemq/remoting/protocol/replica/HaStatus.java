@@ -12,12 +12,15 @@ import java.util.Objects;
  * Body of the reply to GET_BROKER_HA_STATUS (907): what a broker knows about its replicas, or about
  * its master.
  *
- * <p>Source: wire spec, requests-ha-controller, section 1. Only ApogeeMQ has the state; RocketMQ's
- * tools ignore it.
+ * <p>Source: wire spec, requests-ha-controller, section 1. Only ApogeeMQ has state, epoch, last
+ * change and the lag in time; RocketMQ's
+ * tools ignore them.
  *
  * @param logEnd end of the master's log
  * @param master what a slave follows; {@link Master#NONE} on a master
  * @param state one line for operators
+ * @param epoch of the master; 0 without a controller
+ * @param lastChange time and reason of the last change of the role, the slaves or the master
  */
 public record HaStatus(
         boolean isMaster,
@@ -25,7 +28,9 @@ public record HaStatus(
         int inSyncReplicas,
         List<Replica> replicas,
         Master master,
-        String state)
+        String state,
+        int epoch,
+        String lastChange)
         implements JsonBody {
 
     /**
@@ -33,9 +38,15 @@ public record HaStatus(
      *
      * @param logEnd it has persisted the log up to there
      * @param bytesBehind the master's log is longer by this
+     * @param millisBehind so long ago it last had all that the master had
      */
     public record Replica(
-            String address, long logEnd, long bytesBehind, boolean isInSync, long bytesPerSecond) {}
+            String address,
+            long logEnd,
+            long bytesBehind,
+            long millisBehind,
+            boolean isInSync,
+            long bytesPerSecond) {}
 
     /**
      * The master of a slave.
@@ -65,7 +76,9 @@ public record HaStatus(
                         slave.longOr("maxOffset", 0),
                         slave.longOr("lastReadTimestamp", 0),
                         slave.booleanOr("activated", false)),
-                in.stringOr("state", ""));
+                in.stringOr("state", ""),
+                in.intOr("epoch", 0),
+                in.stringOr("lastChange", ""));
     }
 
     private static Replica readReplica(JsonValue value) {
@@ -74,6 +87,7 @@ public record HaStatus(
                 in.stringOr("addr", ""),
                 in.longOr("slaveAckOffset", 0),
                 in.longOr("diff", 0),
+                in.longOr("diffMillis", 0),
                 in.booleanOr("inSync", false),
                 in.longOr("transferredByteInSecond", 0));
     }
@@ -91,6 +105,7 @@ public record HaStatus(
                     .member("addr", replica.address)
                     .member("slaveAckOffset", replica.logEnd)
                     .member("diff", replica.bytesBehind)
+                    .member("diffMillis", replica.millisBehind)
                     .member("inSync", replica.isInSync)
                     .member("transferFromWhere", replica.logEnd)
                     .member("transferredByteInSecond", replica.bytesPerSecond)
@@ -108,6 +123,8 @@ public record HaStatus(
                 .member("activated", master.isConnected)
                 .endObject()
                 .memberUnlessEmpty("state", state)
+                .member("epoch", epoch)
+                .memberUnlessEmpty("lastChange", lastChange)
                 .endObject();
     }
 }

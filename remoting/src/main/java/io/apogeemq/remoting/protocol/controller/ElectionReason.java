@@ -1,0 +1,47 @@
+package io.apogeemq.remoting.protocol.controller;
+
+import java.util.Arrays;
+
+/** Why a master was elected. Only ApogeeMQ's controller tells it, by the name of the constant. */
+public enum ElectionReason {
+    UNKNOWN("the controller names no reason", false),
+    FIRST("it is the first master", false),
+    MASTER_FAILED("the last master ended or was silent", true),
+    MASTER_RESTARTED("the last master was started again or removed", true),
+    MASTER_LEFT("the store of the last master failed", true),
+    OPERATOR("an operator chose it", true),
+    FORCED("an operator chose it, though it may lack messages", false),
+    UNCLEAN("no member of the in-sync set could lead; it may lack messages", false),
+    LONGEST_LOG("all members of the in-sync set may lack messages; it had the longest log", false);
+
+    private final String text;
+    private final boolean isClean;
+
+    ElectionReason(String text, boolean isClean) {
+        this.text = text;
+        this.isClean = isClean;
+    }
+
+    /** The reason with this name, or {@link #UNKNOWN}. */
+    public static ElectionReason named(String name) {
+        return Arrays.stream(values())
+                .filter(it -> it.name().equals(name))
+                .findFirst()
+                .orElse(UNKNOWN);
+    }
+
+    /** The name on the wire; empty for none. */
+    public String wireName() {
+        return this == UNKNOWN ? "" : name();
+    }
+
+    /** For operators. */
+    public String text() {
+        return text;
+    }
+
+    /** Whether the master has all that the last one had confirmed. */
+    public boolean isClean() {
+        return isClean;
+    }
+}
