@@ -2,6 +2,7 @@ package io.apogeemq.broker;
 
 import io.apogeemq.broker.config.BrokerConfigKeys.BrokerRole;
 import io.apogeemq.broker.config.ReplicationKeys;
+import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.failover.Election;
 import io.apogeemq.broker.failover.FailoverConfig;
 import io.apogeemq.broker.failover.Leadership;
@@ -10,6 +11,7 @@ import io.apogeemq.broker.failover.RoleKeeper;
 import io.apogeemq.broker.failover.Slaves;
 import io.apogeemq.broker.replication.StoreChanges;
 import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
 import io.apogeemq.remoting.transport.EventLoops;
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * A broker: an open store, and a {@link BrokerTerm} that serves clients from it in the current role.
  *
  * <pre>
- * slave  ──▶ master   in place: the store stays open
+ * slave  ──▶ master   in place: the store and the connections of clients stay open
  * master ──▶ any      the store is closed and opened again, which drops every lock, waiting response
  *                     and timer of the old role
  * </pre>
@@ -114,11 +116,12 @@ public final class BrokerServer implements AutoCloseable {
                             ReplicationKeys.role(config.values()),
                             config.identity().brokerId(),
                             Leadership.CONFIGURED);
-            buildTerm(wanted, config);
+            buildTerm(wanted, config, Optional.empty());
         }
     }
 
-    private void buildTerm(Role next, BrokerConfig inRole) throws IOException {
+    private void buildTerm(Role next, BrokerConfig inRole, Optional<BrokerTerm> before)
+            throws IOException {
         role = next;
         term =
                 new BrokerTerm(
@@ -127,6 +130,7 @@ public final class BrokerServer implements AutoCloseable {
                         next.leadership(),
                         elected.map(Elected::election),
                         new Changes(),
+                        before,
                         machine);
         if (next.isMaster()) {
             store.markComplete();
@@ -202,15 +206,19 @@ public final class BrokerServer implements AutoCloseable {
     }
 
     private void change(Role next) throws IOException {
-        closeTerm();
+        ConfigValues settings = term == null ? config.values() : term.settings();
         StoreChange change = next.isMaster() ? null : wantedChange;
+        boolean isInPlace = change == null && !hasFailed && (role == null || !role.isMaster());
+        Optional<BrokerTerm> before = Optional.ofNullable(isInPlace ? term : null);
+        before.ifPresentOrElse(BrokerTerm::leave, this::closeTerm);
         wantedChange = null;
-        if (change != null || hasFailed || role != null && role.isMaster()) {
+        if (!isInPlace) {
             store.close();
             if (change != null) {
                 change.apply();
             }
             store.openAsSlave();
+            store.get().retention().change(RetentionKeys.read(settings));
             store.get().start();
         }
         if (next.isMaster()) {
@@ -221,12 +229,7 @@ public final class BrokerServer implements AutoCloseable {
         } else if (elected.isPresent() && elected.get().epoch() == 0) {
             store.markIncomplete(); // it is new in its group
         }
-        buildTerm(
-                next,
-                config.as(
-                        next.kind(),
-                        next.brokerId(),
-                        term == null ? config.values() : term.settings()));
+        buildTerm(next, config.as(next.kind(), next.brokerId(), settings), before);
         term.start();
     }
 

@@ -2,6 +2,7 @@ package io.apogeemq.broker;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.filter.FilterTable;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupConfigs;
@@ -44,7 +45,6 @@ record BrokerTables(
         QueueLocks locks,
         ConsumerOffsets offsets,
         OffsetFile offsetFile,
-        LogTruncation truncation,
         FilterTable filters,
         BrokerStats stats) {
 
@@ -57,8 +57,7 @@ record BrokerTables(
         Duration clientTimeout = config.values().duration(BrokerConfigKeys.CHANNEL_EXPIRED_TIMEOUT);
         LiveConfig live = new LiveConfig(config.values(), config.file(), clock);
         TopicConfigs topics = TopicConfigs.open(files, config.configDir(), clock);
-        boolean isPromoted = config.isMaster() && files.exists(slaveMarker(config));
-        if (!topics.wasComplete() || isPromoted) { // a slave gets messages before their topic
+        if (!topics.wasComplete()) {
             createMissing(topics, LostTopics.of(store, topics));
         }
         SystemTopics systemTopics = new SystemTopics(config.identity(), config.topics());
@@ -84,23 +83,43 @@ record BrokerTables(
                         new QueueLocks(clock),
                         offsets,
                         offsetFile,
-                        LogTruncation.open(
-                                files,
-                                config.configDir(),
-                                store,
-                                offsets,
-                                consumers,
-                                store.mayHaveLostMessages()
-                                        || isPromoted
-                                        || config.isMaster()
-                                                && files.exists(
-                                                        MemberStore.incompleteMarker(config)),
-                                clock),
                         new FilterTable(),
                         new BrokerStats(config.identity().clusterName(), clock));
-        noteRole(config, files);
+
         topics.addListener(tables.new ForgetDeleted());
         return tables;
+    }
+
+    /**
+     * Makes the tables fit a role; call before anything is appended in it.
+     *
+     * @return what redirects consumers that have read more than this log has
+     */
+    LogTruncation takeRole(
+            BrokerConfig config, Leadership leadership, MessageStore store, Clock clock) {
+        DurableFiles files = store.smallFiles();
+        live.replace(config.values());
+        boolean isPromoted = config.isMaster() && files.exists(slaveMarker(config));
+        if (isPromoted) { // a slave gets messages before their topic
+            createMissing(topics, LostTopics.of(store, topics));
+            createMissing(topics, systemTopics.initial(live.autoCreateTopics()));
+        }
+        boolean mayBeShort =
+                leadership.isElected()
+                        ? !leadership.isClean() && leadership.epoch() > 1
+                        : isPromoted || store.mayHaveLostMessages();
+        mayBeShort |= files.exists(MemberStore.incompleteMarker(config));
+        LogTruncation truncation =
+                LogTruncation.open(
+                        files,
+                        config.configDir(),
+                        store,
+                        offsets,
+                        consumers,
+                        config.isMaster() && mayBeShort,
+                        clock);
+        noteRole(config, files);
+        return truncation;
     }
 
     /**
@@ -118,6 +137,7 @@ record BrokerTables(
                 files.delete(marker);
             } else if (!files.exists(marker)) {
                 files.writeForced(marker, new byte[0]);
+                files.forceDirectory(config.configDir());
             }
         } catch (IOException e) {
             throw new UncheckedIOException("'" + marker + "' can't be written, check the disk", e);
@@ -174,6 +194,5 @@ record BrokerTables(
         consumers.expire();
         producers.expire();
         locks.expire();
-        truncation.expire();
     }
 }

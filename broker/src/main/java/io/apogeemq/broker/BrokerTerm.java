@@ -22,6 +22,7 @@ import io.apogeemq.broker.group.QueueLockProcessor;
 import io.apogeemq.broker.group.ServerRebalance;
 import io.apogeemq.broker.group.TopicRoutes;
 import io.apogeemq.broker.group.UnusedGroups;
+import io.apogeemq.broker.offset.LogTruncation;
 import io.apogeemq.broker.offset.OffsetProcessor;
 import io.apogeemq.broker.offset.OffsetReset;
 import io.apogeemq.broker.pull.LongPollTable;
@@ -42,6 +43,7 @@ import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.ConnectionLimit;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.InFlightLimits;
+import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.Server;
 import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.transport.Connection;
@@ -61,7 +63,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The parts of a broker that live as long as its role: tables, processors, and what listens to
- * clients. Built in order over an open store, and closed in reverse.
+ * clients. Built in order over an open store, and closed in reverse. A slave passes its tables and
+ * connections on to the next term, so that consumers stay members of their groups.
  *
  * <p>Threads: built, started and closed by one thread. Owns the threads {@code scheduler}, {@code
  * admin-n} and {@code cold-read-n}; the io threads belong to the caller.
@@ -88,11 +91,14 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
     private final LongPollTable longPolls;
     private final MessageStore store;
     private final BrokerTables tables;
+    private final LogTruncation truncation;
     private final Optional<Election> election;
     private final Replication replication;
     private final Optional<MasterParts> master;
     private final Optional<SlaveParts> slave;
+    private final ProcessorTable requests;
     private final Server server;
+    private final boolean inheritsServer;
     private final NamesrvRegistration registration;
 
     private record Step(String name, AutoCloseable part) {}
@@ -104,6 +110,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
      * @param leadership by what right a master is the master
      * @param election if a controller elects the master
      * @param storeChanges for a replica whose log differs from its master's
+     * @param before a slave's term over the same store, after its {@link #leave}
      */
     BrokerTerm(
             BrokerConfig config,
@@ -111,6 +118,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             Leadership leadership,
             Optional<Election> election,
             StoreChanges storeChanges,
+            Optional<BrokerTerm> before,
             Machine machine) {
         this.config = config;
         this.store = store;
@@ -126,7 +134,10 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             "cold reads",
                             machine.workers("cold-read", COLD_READ_THREADS, QUEUED_WORK));
             longPolls = new LongPollTable(config.pull());
-            tables = BrokerTables.open(config, store, clock);
+            tables =
+                    before.map(it -> it.tables)
+                            .orElseGet(() -> BrokerTables.open(config, store, clock));
+            truncation = tables.takeRole(config, leadership, store, clock);
             steps.push(new Step("consume offsets", tables::write));
             Caller client = opened("client", machine.client());
             registration =
@@ -183,7 +194,12 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                                                     election,
                                                     storeChanges,
                                                     machine)));
-            server = opened("server", newServer(processors(coldRead, client), machine));
+            requests = requests(processors(coldRead, client));
+            inheritsServer = before.isPresent();
+            server =
+                    opened(
+                            "server",
+                            before.map(it -> it.server).orElseGet(() -> newServer(machine)));
             steps.push(new Step("registration", registration));
             done = true;
         } finally {
@@ -219,7 +235,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                                 tables.groups(),
                                 tables.consumers(),
                                 tables.offsets(),
-                                tables.truncation(),
+                                truncation,
                                 tables.filters(),
                                 tables.stats()),
                         longPolls,
@@ -237,7 +253,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                         tables.locks(), tables.topics(), config.identity().brokerName()),
                 new OffsetProcessor(
                         tables.offsets(),
-                        tables.truncation(),
+                        truncation,
                         tables.groups(),
                         tables.topics(),
                         store,
@@ -310,7 +326,14 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                 new EpochProcessor(config.identity(), store, election.map(Election::epochs)));
     }
 
-    private Server newServer(BrokerRequests.Processors processors, Machine machine) {
+    private ProcessorTable requests(BrokerRequests.Processors processors) {
+        return master.isPresent()
+                ? BrokerRequests.ofMaster(
+                        processors, master.get().processors(), admin, store::publish)
+                : BrokerRequests.ofSlave(processors, admin);
+    }
+
+    private Server newServer(Machine machine) {
         int port = config.identity().port();
         return machine.server(
                 new ServerConfig(
@@ -319,14 +342,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                         ConnectionLimit.ofThisProcess(),
                         InFlightLimits.DEFAULT,
                         ConnectionOptions.DEFAULT),
-                master.map(
-                                parts ->
-                                        BrokerRequests.ofMaster(
-                                                processors,
-                                                parts.processors(),
-                                                admin,
-                                                store::publish))
-                        .orElseGet(() -> BrokerRequests.ofSlave(processors, admin)),
+                requests,
                 new Connections());
     }
 
@@ -351,10 +367,15 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
         store.onWritten(replication::wake);
         replication.start(config.bindAddress());
         master.ifPresent(MasterParts::start);
-        server.start();
+        if (inheritsServer) {
+            server.serve(requests, new Connections());
+        } else {
+            server.start();
+        }
         slave.ifPresent(SlaveParts::start);
         every(REPLICATION_INTERVAL, this::expireReplication);
         every(EXPIRY_INTERVAL, tables::expire);
+        every(EXPIRY_INTERVAL, truncation::expire);
         every(SAMPLE_INTERVAL, tables.stats()::sample);
         every(
                 config.values().duration(BrokerConfigKeys.FLUSH_CONSUMER_OFFSET_INTERVAL),
@@ -371,6 +392,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
         tables.live()
                 .onChange(
                         () -> store.retention().change(RetentionKeys.read(tables.live().values())));
+
         registration.start();
     }
 
@@ -430,6 +452,14 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
     /** Number of name servers that know this broker. */
     int registeredCount() {
         return registration.registeredCount();
+    }
+
+    /** Closes all parts of a slave but the server. */
+    void leave() {
+        List<Step> kept = steps.stream().filter(step -> step.part() == server).toList();
+        steps.removeAll(kept);
+        close();
+        steps.addAll(kept);
     }
 
     /** Unregisters, completes requests in flight, and closes all parts in reverse order. */

@@ -7,11 +7,10 @@ import io.apogeemq.common.error.MqException;
 import io.apogeemq.store.StoreException;
 import io.apogeemq.store.crash.SimulatedDisk;
 import io.apogeemq.store.file.StoreLayout;
-import io.apogeemq.store.replica.EpochFile;
 import io.apogeemq.store.timer.TimerConfig;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -207,15 +206,14 @@ final class BrokerHost {
 
     /** Where an epoch begins, if the file of epochs has it. */
     Optional<Long> startOf(int epoch) {
-        try {
-            return new EpochFile(disk, STORE.resolve("epochFileCheckpoint"))
-                    .epochs().stream()
-                            .filter(it -> it.number() == epoch)
-                            .map(EpochFile.Epoch::startOffset)
-                            .findFirst();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Path file = STORE.resolve("epochFileCheckpoint");
+        String text =
+                disk.has(file) ? new String(disk.bytesOf(file), StandardCharsets.US_ASCII) : "";
+        String prefix = epoch + "-";
+        return text.lines()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> Long.valueOf(line.substring(prefix.length())))
+                .findFirst();
     }
 
     /** The files of the log that are not empty. */

@@ -147,7 +147,7 @@ final class Promises {
 
     /** An epoch must not begin behind what a power cut leaves of the log. */
     void checkEpoch() {
-        if (checkedEpoch != epoch && master.process().isAlive()) {
+        if (checkedEpoch != epoch) {
             master.startOf(epoch)
                     .ifPresent(
                             start -> {

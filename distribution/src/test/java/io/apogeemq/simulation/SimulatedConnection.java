@@ -26,14 +26,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 
 /** The remoting protocol on a simulated socket, a frame in each piece. */
 final class SimulatedConnection implements Connection {
     private final Network.Socket socket;
     private final SimulatedProcess process;
-    private final ProcessorTable processors;
-    private final ConnectionListener listener;
+
     private final ScheduledExecutorService ioThread;
     private final FrameEncoder encoder = new FrameEncoder();
     private final FrameDecoder decoder =
@@ -41,6 +41,8 @@ final class SimulatedConnection implements Connection {
     private final Map<Integer, CompletableFuture<RemotingCommand>> calls = new TreeMap<>();
     private final List<ByteBuffer> heldBack =
             new ArrayList<>(); // until staged messages are written
+    private ProcessorTable processors;
+    private ConnectionListener listener;
     private boolean isReading;
     private int lastOpaque;
 
@@ -48,10 +50,14 @@ final class SimulatedConnection implements Connection {
             Network.Socket socket, ProcessorTable processors, ConnectionListener listener) {
         this.socket = socket;
         this.process = socket.process();
-        this.processors = processors;
-        this.listener = listener;
+        use(processors, listener);
         this.ioThread = process.scheduler("io");
         socket.inbox().onChange(() -> process.run(this::read));
+    }
+
+    void use(ProcessorTable newProcessors, ConnectionListener newListener) {
+        processors = newProcessors;
+        listener = newListener;
     }
 
     private void read() {
@@ -79,8 +85,8 @@ final class SimulatedConnection implements Connection {
             reply.fail(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, "not supported");
         } else if (route.executor() == null) {
             reply.run(route.processor());
-        } else {
-            reply.handOver(request, route.executor(), route.processor());
+        } else if (!reply.handOver(request, route.executor(), route.processor())) {
+            reply.fail(ResponseCode.SYSTEM_BUSY, "busy");
         }
         try {
             processors.publish();
@@ -179,8 +185,12 @@ final class SimulatedConnection implements Connection {
 
         @Override
         public boolean handOver(RemotingCommand same, Executor executor, RequestProcessor next) {
-            executor.execute(() -> run(next));
-            return true;
+            try {
+                executor.execute(() -> run(next));
+                return true;
+            } catch (RejectedExecutionException e) {
+                return false;
+            }
         }
 
         @Override

@@ -243,16 +243,24 @@ final class SimulatedProcess implements Machine, Clock {
     public Server server(
             ServerConfig config, ProcessorTable processors, ConnectionListener listener) {
         String address = host + ':' + config.ports().get(0);
-        List<Connection> connections = new ArrayList<>();
+        List<SimulatedConnection> connections = new ArrayList<>();
         return new Server() {
+            private ProcessorTable table = processors;
+            private ConnectionListener told = listener;
+
+            @Override
+            public void serve(ProcessorTable newTable, ConnectionListener newListener) {
+                table = newTable;
+                told = newListener;
+                connections.forEach(connection -> connection.use(table, told));
+            }
+
             @Override
             public void start() {
                 network.listen(
                         SimulatedProcess.this,
                         address,
-                        socket ->
-                                connections.add(
-                                        new SimulatedConnection(socket, processors, listener)));
+                        socket -> connections.add(new SimulatedConnection(socket, table, told)));
             }
 
             @Override

@@ -121,6 +121,16 @@ public final class LiveConfig {
                 .toList();
     }
 
+    /** Takes the settings of another role, without writing them or calling listeners. */
+    public void replace(ConfigValues inRole) {
+        changeLock.lock();
+        try {
+            publish(inRole);
+        } finally {
+            changeLock.unlock();
+        }
+    }
+
     private void requireReloadable(Map<String, String> changes, ConfigValues changed) {
         List<ConfigProblem> problems = new ArrayList<>();
         changes.forEach(

@@ -288,7 +288,7 @@ public final class RoleKeeper implements AutoCloseable {
             Set<Long> staying = others(present);
             if (!staying.retainAll(wanted) && isDecided) {
                 undecidedAt = UNKNOWN_EPOCH;
-                throw e;
+                return;
             }
             granted = askFor(staying, present);
         }

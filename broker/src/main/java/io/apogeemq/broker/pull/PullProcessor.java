@@ -114,8 +114,8 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
             reply.send(PullReply.refused(e));
             return;
         }
-        if (isEarly(header)) {
-            putOff(pull);
+        if (isSlave && header.queueOffset() > store.maxOffset(header.topic(), header.queueId())) {
+            putOff(pull); // the consumer has read further at the master
             return;
         }
         if (PullSysFlag.has(header.sysFlag(), PullSysFlag.COMMIT_OFFSET)) {
@@ -124,13 +124,6 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         if (!isRedirected(pull)) {
             read(pull, true);
         }
-    }
-
-    /** Whether replication has yet to confirm the messages, or to bring them to this slave. */
-    private boolean isEarly(PullMessageRequestHeader header) {
-        return store.hasUnconfirmedTail()
-                || isSlave
-                        && header.queueOffset() > store.maxOffset(header.topic(), header.queueId());
     }
 
     /** Answers that there is nothing new; after a pause, since clients ask again at once. */
@@ -242,7 +235,12 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     }
 
     private void answer(Pull pull, ReadResult result, boolean mayWait, boolean mayBlock) {
-        if (result instanceof ReadResult.Found found) {
+        if (store.hasUnconfirmedTail()) { // asked after the read: a takeover may have begun
+            if (result instanceof ReadResult.Found found) {
+                found.close();
+            }
+            putOff(pull);
+        } else if (result instanceof ReadResult.Found found) {
             answer(pull, found, mayBlock);
         } else if (!isAtEnd(pull, result)) {
             pull.reply().send(PullReply.nothing(pull, result));

@@ -26,6 +26,7 @@ import io.apogeemq.remoting.transport.ConnectionOptions;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -188,6 +189,31 @@ final class BrokerGroup implements AutoCloseable {
                             answer -> answer.fields().longOr("offset", 0));
         }
         return sum;
+    }
+
+    /** Sends a single heartbeat of a consumer. */
+    void join(BrokerServer broker, String group, String clientId) {
+        String heartbeat =
+"""
+{"clientID":"%s","producerDataSet":[],"consumerDataSet":[{"groupName":"%s","consumeType":"CONSUME_PASSIVELY",
+"messageModel":"CLUSTERING","consumeFromWhere":"CONSUME_FROM_FIRST_OFFSET","subscriptionDataSet":[]}]}
+"""
+                        .formatted(clientId, group);
+        RemotingCommand request =
+                RemotingCommand.request(
+                        RequestCode.HEART_BEAT,
+                        CommandHeader.EMPTY,
+                        heartbeat.getBytes(StandardCharsets.UTF_8));
+        client.call(broker.address(), request, Duration.ofSeconds(10)).join().release();
+    }
+
+    /** The members of a consumer group, as JSON. */
+    String consumers(BrokerServer broker, String group) {
+        return call(
+                broker,
+                RequestCode.GET_CONSUMER_LIST_BY_GROUP,
+                out -> out.put("consumerGroup", group),
+                answer -> new String(answer.bodyBytes(), StandardCharsets.UTF_8));
     }
 
     private <T> T call(

@@ -3,6 +3,7 @@ package io.apogeemq.e2e.replication;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerServer;
 import java.nio.file.Path;
@@ -52,6 +53,21 @@ class ElectedMasterTest {
         group.stop("a");
         byte[] log = group.log("a");
         assertArrayEquals(log, group.log("b"));
+    }
+
+    /** Clients of 4.x would join again only with their next heartbeat, in 30 seconds. */
+    @Test
+    void consumersStayMembersWhenTheirSlaveBecomesTheMaster() {
+        BrokerServer a = group.startElected("a");
+        awaitMaster(a, 0);
+        BrokerServer b = group.startElected("b");
+        awaitMaster(a, 1);
+        group.join(b, "readers", "member-1");
+
+        group.stop("a");
+        awaitMaster(b, 0);
+
+        assertTrue(group.consumers(b, "readers").contains("member-1"));
     }
 
     private void awaitMaster(BrokerServer broker, int slaves) {

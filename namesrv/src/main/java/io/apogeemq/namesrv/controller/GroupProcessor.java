@@ -256,7 +256,7 @@ final class GroupProcessor {
         SortedSet<Long> live =
                 raft.state()
                         .group(header.brokerName())
-                        .map(heartbeats::alive)
+                        .map(heartbeats::ready)
                         .orElseGet(TreeSet::new);
         answer(
                 reply,

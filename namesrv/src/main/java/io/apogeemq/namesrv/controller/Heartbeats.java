@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -111,6 +112,18 @@ final class Heartbeats {
         SortedSet<Long> alive = new TreeSet<>(group.members().keySet());
         alive.removeIf(id -> !isAlive(group.name(), id));
         return alive;
+    }
+
+    /** The members that are alive and could lead: only they join the in-sync set. */
+    SortedSet<Long> ready(BrokerGroup group) {
+        SortedSet<Long> ready = alive(group);
+        ready.removeIf(
+                id ->
+                        Optional.ofNullable(brokers.get(new Broker(group.name(), id)))
+                                .map(Heard::report)
+                                .filter(it -> it.condition() != LiveMember.Condition.READY)
+                                .isPresent());
+        return ready;
     }
 
     /**

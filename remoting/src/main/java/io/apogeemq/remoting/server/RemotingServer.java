@@ -76,6 +76,11 @@ public final class RemotingServer implements Server {
                 loops.transport());
     }
 
+    @Override
+    public void serve(ProcessorTable processors, ConnectionListener listener) {
+        dispatcher.replace(processors, listener);
+    }
+
     /** The first port; the actual one if 0 was configured. */
     public int port() {
         return ports().get(0);

@@ -24,10 +24,11 @@ public final class RequestDispatcher implements RequestReceiver {
     private static final Logger log = LoggerFactory.getLogger(RequestDispatcher.class);
     private static final int FIRST_VERSION_WITH_GO_AWAY = 476; // after 5.3.1
 
-    private final ProcessorTable processors;
     private final InFlightLimits limits;
-    private final ConnectionListener listener;
+
     private final AtomicInteger inFlight = new AtomicInteger();
+    private volatile ProcessorTable processors;
+    private volatile ConnectionListener listener;
     private volatile boolean draining;
 
     /** Creates a dispatcher for all connections of a server or client. */
@@ -36,6 +37,12 @@ public final class RequestDispatcher implements RequestReceiver {
         this.processors = processors;
         this.limits = limits;
         this.listener = listener;
+    }
+
+    /** The old processors must have staged nothing: only the new ones publish. */
+    void replace(ProcessorTable newProcessors, ConnectionListener newListener) {
+        listener = newListener;
+        processors = newProcessors;
     }
 
     /** Sends new requests away; those in flight are completed. */

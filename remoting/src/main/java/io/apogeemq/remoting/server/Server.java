@@ -7,6 +7,9 @@ public interface Server extends AutoCloseable {
     /** Opens the ports. */
     void start();
 
+    /** Goes on with other processors, also for the open connections. */
+    void serve(ProcessorTable processors, ConnectionListener listener);
+
     /** Accepts no more connections, and waits until the requests in flight are answered. */
     void drain(Duration timeout);
 

@@ -83,7 +83,7 @@ public record ChangeInSyncSet(
                 return refused(
                         state,
                         ResponseCode.CONTROLLER_BROKER_NOT_ALIVE,
-                        "broker id " + id + " is not alive");
+                        "broker id " + id + " is not alive, or has not caught up yet");
             }
         }
         return Decision.granted(state, group.withInSync(wanted));
