@@ -17,6 +17,8 @@
     <properties>
         <!-- How many queues ManyQueuesIT fills. -->
         <manyQueues>2000</manyQueues>
+        <!-- How often FailoverIT plays each fault. -->
+        <failover.rounds>1</failover.rounds>
         <!-- SoakIT: how long it runs (0: not at all), messages a second, and the seed of its faults (0: any). -->
         <soak.minutes>0</soak.minutes>
         <soak.rate>2000</soak.rate>
@@ -179,6 +181,7 @@
                             <redirectTestOutputToFile>true</redirectTestOutputToFile>
                             <systemPropertyVariables>
                                 <manyQueues>${manyQueues}</manyQueues>
+                                <failover.rounds>${failover.rounds}</failover.rounds>
                                 <soak.minutes>${soak.minutes}</soak.minutes>
                                 <soak.rate>${soak.rate}</soak.rate>
                                 <soak.seed>${soak.seed}</soak.seed>
@@ -199,6 +202,7 @@
             <id>nightly</id>
             <properties>
                 <manyQueues>100000</manyQueues>
+                <failover.rounds>10</failover.rounds>
                 <soak.minutes>60</soak.minutes>
             </properties>
         </profile>

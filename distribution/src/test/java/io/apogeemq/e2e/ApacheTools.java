@@ -35,6 +35,13 @@ public final class ApacheTools implements AutoCloseable {
         return String.join("\n", printed.subList(0, printed.indexOf("@done")));
     }
 
+    /** Repeats a command that only reads, or may be repeated: on a busy machine it can time out. */
+    public void awaitPrinted(String expected, String command) {
+        Deadline.await(
+                () -> run(command).contains(expected),
+                () -> command + " does not print " + expected + ": " + run(command));
+    }
+
     @Override
     public void close() {
         process.close();

@@ -15,8 +15,14 @@ public final class Deadline {
 
     /** Waits until the condition holds; else fails with what the supplier says. */
     public static void await(Callable<Boolean> condition, Supplier<String> otherwise) {
+        await(POLL, condition, otherwise);
+    }
+
+    /** The same for a condition that is expensive to ask for. */
+    public static void await(
+            Duration poll, Callable<Boolean> condition, Supplier<String> otherwise) {
         try {
-            Awaitility.await().atMost(LONG).pollInterval(POLL).until(condition);
+            Awaitility.await().atMost(LONG).pollInterval(poll).until(condition);
         } catch (ConditionTimeoutException e) {
             throw new AssertionError("after " + LONG + " still: " + otherwise.get(), e);
         }

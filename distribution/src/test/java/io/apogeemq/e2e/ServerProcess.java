@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  * again on the same port and the same store. Confined to the test's thread.
  */
 public final class ServerProcess implements AutoCloseable {
+    private final Host host;
     private final Install install;
     private final String script;
     private final Path folder;
@@ -24,12 +25,14 @@ public final class ServerProcess implements AutoCloseable {
     private int starts;
 
     private ServerProcess(
+            Host host,
             Install install,
             String script,
             Path folder,
             int port,
             Map<String, String> settings,
             String javaOptions) {
+        this.host = host;
         this.install = install;
         this.script = script;
         this.folder = folder;
@@ -60,7 +63,22 @@ public final class ServerProcess implements AutoCloseable {
         int port = Ports.free();
         Map<String, String> all = new TreeMap<>(settings);
         all.put("listenPort", Integer.toString(port));
-        return new ServerProcess(install, "mqnamesrv", folder, port, all, javaOptions).start();
+        return new ServerProcess(Host.LOCAL, install, "mqnamesrv", folder, port, all, javaOptions)
+                .start();
+    }
+
+    /** A single controller that is ready. */
+    public static ServerProcess controller(
+            Host host, Install install, Path folder, String javaOptions) {
+        int port = Ports.free();
+        Map<String, String> all =
+                Map.of(
+                        "controllerDLegerPeers",
+                        "n0-" + host.ip() + ":" + port,
+                        "controllerStorePath",
+                        folder.resolve("store").toString());
+        return new ServerProcess(host, install, "mqcontroller", folder, port, all, javaOptions)
+                .start();
     }
 
     /** A broker that is ready, with settings beside those that a test needs. */
@@ -76,15 +94,26 @@ public final class ServerProcess implements AutoCloseable {
             String nameServers,
             Map<String, String> settings,
             String javaOptions) {
+        return broker(Host.LOCAL, install, folder, nameServers, settings, javaOptions);
+    }
+
+    /** The same on another host. */
+    public static ServerProcess broker(
+            Host host,
+            Install install,
+            Path folder,
+            String nameServers,
+            Map<String, String> settings,
+            String javaOptions) {
         int port = Ports.free();
         Map<String, String> all = new TreeMap<>(settings);
         all.put("brokerName", folder.getFileName().toString());
-        all.putIfAbsent("brokerIP1", "127.0.0.1");
+        all.putIfAbsent("brokerIP1", host.ip());
         all.put("listenPort", Integer.toString(port));
         all.put("namesrvAddr", nameServers);
         all.put("storePathRootDir", folder.resolve("store").toString());
         all.putIfAbsent("mappedFileSizeCommitLog", Integer.toString(16 << 20));
-        return new ServerProcess(install, "mqbroker", folder, port, all, javaOptions).start();
+        return new ServerProcess(host, install, "mqbroker", folder, port, all, javaOptions).start();
     }
 
     private static void write(Path file, Map<String, String> settings) {
@@ -109,7 +138,7 @@ public final class ServerProcess implements AutoCloseable {
                         script + "-" + starts,
                         folder,
                         Map.of("JAVA_OPT_EXT", javaOptions + " -Dapogeemq.logDir=" + folder),
-                        List.of(
+                        host.command(
                                 "sh",
                                 install.script(script).toString(),
                                 "-c",
@@ -147,7 +176,11 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     public String address() {
-        return "127.0.0.1:" + port;
+        return host.ip() + ":" + port;
+    }
+
+    public Host host() {
+        return host;
     }
 
     public OsProcess process() {

@@ -103,13 +103,13 @@ class ControllerIT {
 
     private static void toolsWork() {
         String controller = " -a " + CONTROLLER;
-        awaitPrinted(
+        tools.awaitPrinted(
                 "#ControllerLeaderAddress\t" + CONTROLLER, "getControllerMetaData" + controller);
-        awaitPrinted(
+        tools.awaitPrinted(
                 "enableElectUncleanMaster : true",
                 "updateControllerConfig -k enableElectUncleanMaster -v true" + controller);
-        awaitPrinted("controllerDLegerPeers", "getControllerConfig" + controller);
-        awaitPrinted(
+        tools.awaitPrinted("controllerDLegerPeers", "getControllerConfig" + controller);
+        tools.awaitPrinted(
                 "#Epoch: EpochEntry{epoch=1, startOffset=0",
                 "getBrokerEpoch -b a -n " + namesrv.address());
 
@@ -120,13 +120,6 @@ class ControllerIT {
         awaitEffect(
                 "cleanBrokerMetadata -b 2 -bn a -c DefaultCluster" + controller,
                 state -> state.contains(one.address()) && !state.contains(two.address()));
-    }
-
-    /** Repeats a command that only reads, or may be repeated: on a busy machine it can time out. */
-    private static void awaitPrinted(String expected, String command) {
-        Deadline.await(
-                () -> tools.run(command).contains(expected),
-                () -> command + " does not print " + expected + ": " + tools.run(command));
     }
 
     /** Repeats a command until the controller's state shows its effect. */

@@ -38,6 +38,8 @@ final class Bench {
     private final String unique = Long.toString(System.nanoTime(), Character.MAX_RADIX);
     private final Deque<Runnable> shutdowns;
     private int ownInstances;
+    private int heartbeatMillis = INTERVAL_MILLIS;
+    private int pollMillis = INTERVAL_MILLIS;
 
     Bench(
             String scenario,
@@ -170,8 +172,17 @@ final class Bench {
     private void configure(ClientConfig client) {
         client.setNamesrvAddr(nameServers);
         client.setInstanceName(SHARED_INSTANCE);
-        client.setHeartbeatBrokerInterval(INTERVAL_MILLIS);
-        client.setPollNameServerInterval(INTERVAL_MILLIS);
+        client.setHeartbeatBrokerInterval(heartbeatMillis);
+        client.setPollNameServerInterval(pollMillis);
+    }
+
+    /**
+     * What is recommended for failover; for the first scenario of a witness only. Heartbeats keep their
+     * default, because no route is polled while one waits for a silent broker.
+     */
+    void pollRoutesEverySecond() {
+        pollMillis = 1000;
+        heartbeatMillis = new ClientConfig().getHeartbeatBrokerInterval();
     }
 
     /** The name of an instance with connections of its own, as members of one group must have. */

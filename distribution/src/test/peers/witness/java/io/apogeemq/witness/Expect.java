@@ -1,6 +1,7 @@
 package io.apogeemq.witness;
 
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -23,6 +24,21 @@ final class Expect {
     static void isTrue(boolean condition, String what) {
         if (!condition) {
             throw new AssertionError(what);
+        }
+    }
+
+    /** Repeats an action until it succeeds. Gives up before the test does, so that it is told why. */
+    static <T> T success(Callable<T> action) {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DEADLINE_MILLIS * 2 / 3);
+        while (true) {
+            try {
+                return action.call();
+            } catch (Exception | AssertionError e) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw new AssertionError(e);
+                }
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
         }
     }
 

@@ -41,6 +41,7 @@ final class Scenarios {
         BY_NAME.put("transactions-endure", TransactionScenarios::endure);
         BY_NAME.put("rebalance", new RebalanceScenario());
         BY_NAME.put("endure", new EnduranceScenario());
+        BY_NAME.put("failover", FailoverScenario::run);
     }
 
     private Scenarios() {}

@@ -1,0 +1,173 @@
+package io.apogeemq.e2e.failover;
+
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.Host;
+import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.ServerProcess;
+import io.apogeemq.remoting.protocol.controller.SyncStateData;
+import io.apogeemq.remoting.protocol.replica.HaStatus;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Three brokers of one name and their controller, each a process on a host of its own, and a
+ * NameServer beside the test. Confined to the test's thread.
+ */
+final class ElectedGroup implements AutoCloseable {
+    static final String NAME = "group";
+    private static final int MEMBERS = 3;
+    private static final String JAVA_OPTIONS = "-XX:TieredStopAtLevel=1";
+
+    private final ServerProcess namesrv;
+    private final ServerProcess controller;
+    private final List<ServerProcess> brokers = new ArrayList<>();
+    private final AdminClient admin;
+
+    ElectedGroup(Path folder, Network network) {
+        Install install = Install.shared();
+        namesrv = ServerProcess.namesrv(install, folder.resolve("namesrv"), JAVA_OPTIONS);
+        controller =
+                ServerProcess.controller(
+                        network.newHost(), install, folder.resolve("controller"), JAVA_OPTIONS);
+        for (int i = 1; i <= MEMBERS; i++) {
+            brokers.add(
+                    ServerProcess.broker(
+                            network.newHost(),
+                            install,
+                            folder.resolve("broker-" + i).resolve(NAME),
+                            network.local().ip() + ":" + namesrv.port(),
+                            Map.of(
+                                    "enableControllerMode", "true",
+                                    "controllerAddr", controller.address(),
+                                    "mappedFileSizeCommitLog", "1m",
+                                    "maxMessageSize", "100000"),
+                            JAVA_OPTIONS));
+        }
+        admin = AdminClient.connect(namesrv.address());
+    }
+
+    String nameServers() {
+        return namesrv.address();
+    }
+
+    ServerProcess controller() {
+        return controller;
+    }
+
+    List<ServerProcess> brokers() {
+        return List.copyOf(brokers);
+    }
+
+    /** The hosts of the controller and of the other brokers. */
+    List<Host> peersOf(ServerProcess broker) {
+        return Stream.concat(Stream.of(controller), brokers.stream())
+                .filter(server -> !server.equals(broker))
+                .map(ServerProcess::host)
+                .toList();
+    }
+
+    /** Waits until all members are in sync, and returns their master. */
+    ServerProcess awaitWhole() {
+        SyncStateData.Group whole =
+                await(
+                        "all members are in sync",
+                        it ->
+                                it.inSyncReplicas().size() == MEMBERS
+                                        && leadsAll(it.masterAddress()));
+        return brokerAt(whole.masterAddress());
+    }
+
+    /** Waits for a slave that is in sync. */
+    SyncStateData.Replica awaitSlave() {
+        SyncStateData.Group state =
+                await("a slave is in sync", it -> it.inSyncReplicas().size() > 1);
+        return state.inSyncReplicas().stream()
+                .filter(member -> member.brokerId() != state.masterBrokerId())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    ServerProcess brokerAt(String address) {
+        return brokers.stream()
+                .filter(broker -> broker.address().equals(address))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Whether a broker says that all others are its slaves, and in sync. */
+    boolean leadsAll(String address) {
+        return !address.isEmpty()
+                && status(address)
+                        .filter(it -> it.isMaster() && it.inSyncReplicas() == MEMBERS - 1)
+                        .isPresent();
+    }
+
+    /** Waits for a state of the group at the controller. */
+    SyncStateData.Group await(String what, Predicate<SyncStateData.Group> wanted) {
+        AtomicReference<SyncStateData.Group> last = new AtomicReference<>();
+        Deadline.await(
+                Duration.ofMillis(100),
+                () -> {
+                    Optional<SyncStateData.Group> now = state();
+                    now.ifPresent(last::set);
+                    return now.filter(wanted).isPresent();
+                },
+                () -> "not true that " + what + ": " + last.get());
+        return last.get();
+    }
+
+    private Optional<SyncStateData.Group> state() {
+        return answer(() -> admin.controllers().groups(controller.address(), List.of(NAME)))
+                .map(groups -> groups.replicasInfoTable().get(NAME));
+    }
+
+    private Optional<HaStatus> status(String address) {
+        return answer(() -> admin.cluster().haStatus(address));
+    }
+
+    private static <T> Optional<T> answer(Supplier<T> request) {
+        try {
+            return Optional.of(request.get());
+        } catch (MqException e) {
+            return Optional.empty(); // the server starts, or changes its role
+        }
+    }
+
+    /** The bytes of a broker's log files, without the zeros at their end. */
+    static byte[] log(ServerProcess broker) throws IOException {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        try (Stream<Path> files = Files.list(broker.folder().resolve("store/commitlog"))) {
+            for (Path file : files.sorted().toList()) {
+                Files.copy(file, all);
+            }
+        }
+        byte[] bytes = all.toByteArray();
+        int end = bytes.length;
+        while (end > 0 && bytes[end - 1] == 0) {
+            end--;
+        }
+        return Arrays.copyOf(bytes, end);
+    }
+
+    @Override
+    public void close() {
+        admin.close();
+        controller.close();
+        brokers.forEach(ServerProcess::close);
+        namesrv.close();
+    }
+}
