@@ -50,3 +50,27 @@ start_broker() { # store directory, broker settings...
     running="$broker $running"
     await_line "$work/broker.out"
 }
+
+await() { # command: repeats it until it succeeds, for a minute at most
+    deadline=$(($(date +%s) + 60))
+    until "$@"; do
+        [ "$(date +%s)" -lt $deadline ] || { echo "after a minute still not: $*" >&2; exit 1; }
+        sleep 0.1
+    done
+}
+
+# Runs mqadmin bench, and appends each figure of its result to the file ROW.FIGURE.
+load() { # row, bench options...
+    row=$1
+    shift
+    "$install/bin/mqadmin" bench -n 127.0.0.1:$ns_port --json "$work/result.$row" "$@" >"$work/bench.$row" 2>&1 \
+        || tail -n 1 "$work/bench.$row" >&2
+    for name in messagesPerSecond messagesPerForce brokerCpuSecondsPerMillion p50Micros p99Micros; do
+        value=$(sed -n "s/.*\"$name\":\([0-9.E]*\).*/\1/p" "$work/result.$row")
+        [ -z "$value" ] || echo "$value" >>"$work/$row.$name"
+    done
+    echo "  $row: $(sed -n 's/^.*via.*= //p;s/^broker: //p;s/^log: //p;s/^latency in //p' "$work/bench.$row" | tr '\n' ' ')" >&2
+}
+
+median() { sort -g "$work/$1" | awk '{v[NR] = $1} END {printf "%.1f", v[int((NR + 1) / 2)]}'; }
+ratio() { awk -v a="$1" -v b="$2" 'BEGIN {printf "%.2f\n", a / b}'; }

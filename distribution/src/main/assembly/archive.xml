@@ -19,8 +19,7 @@
                 <exclude>compare-with-apache</exclude>
                 <exclude>compare-with-kafka</exclude>
                 <exclude>measure.sh</exclude>
-                <exclude>measure-restart</exclude>
-                <exclude>measure-sync-flush</exclude>
+                <exclude>measure-*</exclude>
             </excludes>
         </fileSet>
         <fileSet>
