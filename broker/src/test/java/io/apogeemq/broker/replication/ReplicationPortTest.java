@@ -12,6 +12,7 @@ import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.protocol.replica.AttachReplicaRequestHeader;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -64,6 +65,18 @@ class ReplicationPortTest {
     @Test
     void aReplicaOfOursNeedsATicket() throws Exception {
         expectClosed(longs(StreamFormat.GREETING, 42));
+    }
+
+    @Test
+    void aReplicaOfAnotherClusterGetsNoTicket() {
+        Answer answer =
+                broker.call(
+                        RequestCode.ATTACH_REPLICA,
+                        new AttachReplicaRequestHeader(
+                                "Foreign", "brk-a", 1, "127.0.0.1:1", 0, 0, true));
+
+        assertEquals(ResponseCode.INVALID_PARAMETER, answer.code());
+        assertTrue(answer.remark().contains("'Foreign'"), answer.remark());
     }
 
     @Test
