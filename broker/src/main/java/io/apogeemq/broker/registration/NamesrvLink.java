@@ -8,6 +8,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.namesrv.RegisterTopicRequestHeader;
+import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.register.QueryDataVersionRequestHeader;
 import io.apogeemq.remoting.protocol.register.QueryDataVersionResponseHeader;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerBody;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *
  * Without changes, a period costs the same for any number of topics. RocketMQ's name servers can't
  * tell whether they still know all topics, so they get a full registration every period, as from
- * RocketMQ's brokers. There is one request in flight at a time.
+ * RocketMQ's brokers. There is one request in flight at a time, beside heartbeats.
  *
  * <p>Threads: confined to the scheduler thread, except for volatile fields.
  */
@@ -49,6 +50,11 @@ final class NamesrvLink {
 
     /** A request for a single topic costs as much as this many topics in a full registration. */
     private static final int TOPICS_PER_REQUEST = 16;
+
+    /** After this time the name server drops a broker whose machine has vanished; else after 120 s. */
+    private static final Duration SILENCE_LIMIT = Duration.ofSeconds(10);
+
+    private static final Duration HEARTBEAT = Duration.ofSeconds(2);
 
     private final String address;
     private final BrokerIdentity identity;
@@ -69,6 +75,7 @@ final class NamesrvLink {
     private Future<?> timer;
     private volatile boolean registered; // written by: scheduler
     private volatile boolean stopped;
+    private volatile boolean takesHeartbeats; // written by: scheduler, io
 
     NamesrvLink(
             String address,
@@ -96,6 +103,37 @@ final class NamesrvLink {
 
     void start() {
         registerFully();
+        long nanos = HEARTBEAT.toNanos();
+        scheduler.scheduleWithFixedDelay(this::heartbeat, nanos, nanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Name servers of 4.x know neither the request nor the limit; they are asked once per registration. */
+    private void heartbeat() {
+        if (stopped || !takesHeartbeats) {
+            return;
+        }
+        int none = BrokerHeartbeatRequestHeader.NO_VALUE;
+        var header =
+                new BrokerHeartbeatRequestHeader(
+                        identity.clusterName(),
+                        identity.address(),
+                        identity.brokerName(),
+                        identity.brokerId(),
+                        none,
+                        none,
+                        none,
+                        none,
+                        none);
+        client.call(
+                        address,
+                        RemotingCommand.request(RequestCode.BROKER_HEARTBEAT, header),
+                        config.timeout())
+                .thenAccept(
+                        response -> {
+                            takesHeartbeats =
+                                    response.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
+                            response.release();
+                        });
     }
 
     /** Stops sending. Any thread. */
@@ -225,7 +263,7 @@ final class NamesrvLink {
                                 identity.clusterName(),
                                 identity.haAddress(),
                                 identity.brokerId(),
-                                RegisterBrokerRequestHeader.NO_TIMEOUT,
+                                SILENCE_LIMIT.toMillis(),
                                 false,
                                 RegisterBrokerBody.isCompressed(bytes),
                                 RegisterBrokerBody.crc32(bytes),
@@ -306,6 +344,7 @@ final class NamesrvLink {
                     identity.address());
         }
         registered = true;
+        takesHeartbeats = true;
         hasFailed = false;
         nextRetry = config.firstRetry();
         setTimer(config.period());

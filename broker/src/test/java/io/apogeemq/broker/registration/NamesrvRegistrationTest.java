@@ -28,6 +28,7 @@ import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,7 @@ class NamesrvRegistrationTest {
         private volatile boolean comparesTopics = true;
         private volatile boolean isOfRelease4;
         private final List<String> unregistered = new CopyOnWriteArrayList<>();
+        private final List<String> heard = new CopyOnWriteArrayList<>();
         private final RemotingServer server;
         private volatile int answer = ResponseCode.SUCCESS;
         private volatile boolean isSilent;
@@ -75,6 +77,7 @@ class NamesrvRegistrationTest {
                                     .on(RequestCode.UNREGISTER_BROKER, this::unregister)
                                     .on(RequestCode.REGISTER_TOPIC_IN_NAMESRV, this::addTopic)
                                     .on(RequestCode.QUERY_DATA_VERSION, this::queryVersion)
+                                    .on(RequestCode.BROKER_HEARTBEAT, this::hear)
                                     .build(),
                             ConnectionListener.NONE);
             server.start();
@@ -118,6 +121,11 @@ class NamesrvRegistrationTest {
                             known.toJson()));
         }
 
+        private void hear(RemotingCommand request, Reply reply) {
+            heard.add(request.fields().requireString("brokerAddr"));
+            reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+        }
+
         private void unregister(RemotingCommand request, Reply reply) {
             unregistered.add(request.fields().requireString("brokerAddr"));
             reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
@@ -156,6 +164,18 @@ class NamesrvRegistrationTest {
             }
             assertEquals(List.of(brokerAddress), one.unregistered);
             assertEquals(List.of(brokerAddress), two.unregistered);
+        }
+    }
+
+    @Test
+    void asksToBeDroppedAfterTenSecondsWithoutAHeartbeat() {
+        try (ToyNamesrv namesrv = new ToyNamesrv(0);
+                BrokerFixture broker =
+                        new BrokerFixture(directory, "namesrvAddr=" + namesrv.address())) {
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> namesrv.heard.contains(broker.address()));
+
+            assertEquals(10_000, namesrv.registrations.get(0).header().heartbeatTimeoutMillis());
         }
     }
 

@@ -16,6 +16,8 @@ import org.slf4j.LoggerFactory;
 public final class BrokerDepartures implements ConnectionListener {
     private static final Logger log = LoggerFactory.getLogger(BrokerDepartures.class);
 
+    private static final Duration MAX_LATENESS = Duration.ofSeconds(2);
+
     private final RouteTable routes;
     private final BrokerLiveness liveness;
     private final RegistryThread registry;
@@ -29,7 +31,14 @@ public final class BrokerDepartures implements ConnectionListener {
 
     /** Starts the periodic check. */
     public void checkEvery(Duration pause) {
-        registry.every(pause, this::removeSilent);
+        registry.every(pause, () -> check(pause));
+    }
+
+    /** A late check is left out: this process stood still, and heartbeats may wait in its sockets. */
+    void check(Duration pause) {
+        if (liveness.sinceLastCheck().compareTo(pause.plus(MAX_LATENESS)) <= 0) {
+            removeSilent();
+        }
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.apogeemq.namesrv.route;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.transport.Connection;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -21,10 +22,12 @@ import java.util.function.Predicate;
 public final class BrokerLiveness {
     private final Clock clock;
     private final ConcurrentMap<BrokerAddress, LiveBroker> brokers = new ConcurrentHashMap<>();
+    private long checkedNanos; // confined to: registry
 
     /** Without brokers. */
     public BrokerLiveness(Clock clock) {
         this.clock = clock;
+        this.checkedNanos = clock.nanoTime();
     }
 
     /** Records a sign of life; false if the broker is not registered. */
@@ -52,6 +55,13 @@ public final class BrokerLiveness {
     /** The brokers with this name. */
     List<LiveBroker> members(String brokerName) {
         return those(broker -> broker.brokerName().equals(brokerName));
+    }
+
+    /** The time since the last call. */
+    Duration sinceLastCheck() {
+        long before = checkedNanos;
+        checkedNanos = clock.nanoTime();
+        return Duration.ofNanos(checkedNanos - before);
     }
 
     /** Brokers whose timeout has passed. */

@@ -59,6 +59,21 @@ class BrokerDeparturesTest {
     }
 
     @Test
+    void expiresNobodyRightAfterItStoodStillItself() {
+        Duration pause = Duration.ofSeconds(5);
+        table.register(broker.registers("x", "y"), false);
+
+        clock.advance(TIMEOUT.multipliedBy(2));
+        departures.check(pause);
+        boolean afterTheStandstill = isListed();
+        clock.advance(pause);
+        departures.check(pause);
+
+        assertTrue(afterTheStandstill);
+        assertFalse(isListed());
+    }
+
+    @Test
     void expiresNobodyWhenTheSystemClockIsSet() {
         table.register(broker.registers("x", "y"), false);
 
