@@ -18,6 +18,7 @@ import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.failover.Master;
 import io.apogeemq.broker.group.ConsumerListProcessor;
 import io.apogeemq.broker.group.HeartbeatProcessor;
+import io.apogeemq.broker.group.LockKeeper;
 import io.apogeemq.broker.group.QueueLockProcessor;
 import io.apogeemq.broker.group.ServerRebalance;
 import io.apogeemq.broker.group.TopicRoutes;
@@ -250,7 +251,10 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                         admin),
                 new ConsumerListProcessor(tables.consumers(), tables.filters()),
                 new QueueLockProcessor(
-                        tables.locks(), tables.topics(), config.identity().brokerName()),
+                        tables.locks(),
+                        lockKeeper(),
+                        tables.topics(),
+                        config.identity().brokerName()),
                 new OffsetProcessor(
                         tables.offsets(),
                         truncation,
@@ -274,6 +278,14 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                 store::hasUnconfirmedTail,
                 () -> election.ifPresent(it -> it.onNotice().run()),
                 administration());
+    }
+
+    private LockKeeper lockKeeper() {
+        return master.map(MasterParts::lockKeeper)
+                .orElse(
+                        config.failover().isPresent()
+                                ? LockKeeper.ELECTED_SLAVE
+                                : LockKeeper.IN_MEMORY);
     }
 
     /** Whether there are slaves that may serve consumers of old messages. */

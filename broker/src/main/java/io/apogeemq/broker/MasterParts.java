@@ -4,7 +4,9 @@ import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.delay.RecallProcessor;
 import io.apogeemq.broker.delay.TimerAdmin;
 import io.apogeemq.broker.delay.Timers;
+import io.apogeemq.broker.group.LockKeeper;
 import io.apogeemq.broker.group.RetryRules;
+import io.apogeemq.broker.lock.LockJournal;
 import io.apogeemq.broker.redrive.RedriveProcessor;
 import io.apogeemq.broker.replication.MasterTables;
 import io.apogeemq.broker.replication.Replication;
@@ -15,6 +17,8 @@ import io.apogeemq.broker.send.SendProcessor;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.append.HostAddress;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -33,6 +37,7 @@ final class MasterParts implements AutoCloseable {
     private final Replication replication;
     private final AckPolicy ackPolicy;
     private final Deliveries deliveries;
+    private final Optional<LockJournal> lockJournal; // if elected
 
     /** Call before the store accepts messages. */
     MasterParts(
@@ -54,6 +59,12 @@ final class MasterParts implements AutoCloseable {
         this.ackPolicy =
                 new AckPolicy(
                         config.send(), store.confirmed(), replication.replicas(), scheduler, clock);
+        HostAddress host =
+                HostAddress.of(
+                        config.identity().inetAddress().getAddress(), config.identity().port());
+        this.lockJournal =
+                config.failover()
+                        .map(it -> new LockJournal(tables.locks(), store, host, ackPolicy));
         this.deliveries =
                 new Deliveries(
                         config, tables, store, ackPolicy, admin, coldRead, scheduler, clock,
@@ -116,6 +127,10 @@ final class MasterParts implements AutoCloseable {
                         deliveries::progress));
     }
 
+    LockKeeper lockKeeper() {
+        return lockJournal.isPresent() ? lockJournal.get() : LockKeeper.IN_MEMORY;
+    }
+
     Timers timers() {
         return deliveries.timers();
     }
@@ -126,6 +141,7 @@ final class MasterParts implements AutoCloseable {
     }
 
     void start() {
+        lockJournal.ifPresent(journal -> journal.start(admin));
         deliveries.start();
     }
 

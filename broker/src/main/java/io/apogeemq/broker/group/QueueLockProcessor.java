@@ -21,28 +21,35 @@ import java.util.List;
  */
 public final class QueueLockProcessor {
     private final QueueLocks locks;
+    private final LockKeeper keeper;
     private final TopicConfigs topics;
     private final String brokerName;
 
-    public QueueLockProcessor(QueueLocks locks, TopicConfigs topics, String brokerName) {
+    public QueueLockProcessor(
+            QueueLocks locks, LockKeeper keeper, TopicConfigs topics, String brokerName) {
         this.locks = requireNonNull(locks, "locks");
+        this.keeper = requireNonNull(keeper, "keeper");
         this.topics = requireNonNull(topics, "topics");
         this.brokerName = requireNonNull(brokerName, "brokerName");
     }
 
     /** Handles LOCK_BATCH_MQ. */
     public void lock(RemotingCommand request, Reply reply) {
+        keeper.requireReady();
         LockBatchRequestBody wanted = LockBatchRequestBody.fromJson(request.bodyBytes());
         String retryTopic = GroupName.retryTopic(wanted.consumerGroup());
         List<MessageQueue> here =
                 wanted.mqSet().stream().filter(queue -> isHere(queue, retryTopic)).toList();
         List<MessageQueue> held = locks.lock(wanted.consumerGroup(), wanted.clientId(), here);
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS,
-                        null,
-                        null,
-                        new LockBatchResponseBody(held).toJson()));
+        keeper.locked(
+                wanted.with(held),
+                reply,
+                () ->
+                        RemotingCommand.response(
+                                ResponseCode.SUCCESS,
+                                null,
+                                null,
+                                new LockBatchResponseBody(held).toJson()));
     }
 
     /**
@@ -60,8 +67,10 @@ public final class QueueLockProcessor {
 
     /** Handles UNLOCK_BATCH_MQ. */
     public void unlock(RemotingCommand request, Reply reply) {
+        keeper.requireReady();
         LockBatchRequestBody given = LockBatchRequestBody.fromJson(request.bodyBytes());
         locks.unlock(given.consumerGroup(), given.clientId(), given.mqSet());
+        keeper.unlocked(given);
         reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
     }
 }

@@ -22,7 +22,8 @@ import java.util.concurrent.ConcurrentMap;
  *   held by A               held by A, renewed   refused       free          held by A     free
  * </pre>
  *
- * Source: broker spec, "Lock table". Kept in memory only: after a restart all queues are unlocked.
+ * Source: broker spec, "Lock table". After a restart all queues are unlocked, unless a {@link
+ * LockKeeper} restores them.
  *
  * <p>Threads: safe for any thread; requests of one group are serialised.
  */
@@ -67,6 +68,17 @@ public final class QueueLocks {
                     return locks;
                 });
         return held;
+    }
+
+    /** Notes locks that an earlier master has granted, whoever held them before. */
+    public void restore(String group, String clientId, Collection<MessageQueue> queues) {
+        byGroup.computeIfPresent(
+                group,
+                (name, locks) -> {
+                    queues.forEach(locks::remove);
+                    return locks;
+                });
+        lock(group, clientId, queues);
     }
 
     /** Unlocks the queues that the client holds. */

@@ -3,6 +3,7 @@ package io.apogeemq.e2e.replication;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.e2e.Ports;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
@@ -12,8 +13,11 @@ import io.apogeemq.namesrv.controller.raft.RaftConfig;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
+import io.apogeemq.remoting.protocol.lock.LockBatchResponseBody;
 import io.apogeemq.remoting.protocol.offset.GetMaxOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
@@ -216,17 +220,51 @@ final class BrokerGroup implements AutoCloseable {
                 answer -> new String(answer.bodyBytes(), StandardCharsets.UTF_8));
     }
 
+    /** Ids of the queues of "Orders" that a client gets; empty if the request is refused. */
+    Optional<List<Integer>> lock(BrokerServer broker, String clientId, int... queueIds) {
+        return call(
+                broker,
+                lockRequest(RequestCode.LOCK_BATCH_MQ, clientId, queueIds),
+                answer ->
+                        Optional.of(answer)
+                                .filter(it -> it.code() == ResponseCode.SUCCESS)
+                                .map(
+                                        it ->
+                                                LockBatchResponseBody.fromJson(it.bodyBytes())
+                                                        .lockOkMqSet())
+                                .map(held -> held.stream().map(MessageQueue::queueId).toList()));
+    }
+
+    void unlock(BrokerServer broker, String clientId, int... queueIds) {
+        call(
+                broker,
+                lockRequest(RequestCode.UNLOCK_BATCH_MQ, clientId, queueIds),
+                RemotingCommand::code);
+    }
+
+    private static RemotingCommand lockRequest(int code, String clientId, int... queueIds) {
+        List<MessageQueue> queues =
+                Arrays.stream(queueIds)
+                        .mapToObj(id -> new MessageQueue("Orders", "group", id))
+                        .toList();
+        return RemotingCommand.request(
+                code,
+                CommandHeader.EMPTY,
+                new LockBatchRequestBody("G", clientId, queues, false).toJson());
+    }
+
     private <T> T call(
             BrokerServer broker,
             int requestCode,
             CommandHeader header,
             Function<RemotingCommand, T> read) {
+        return call(broker, RemotingCommand.request(requestCode, header), read);
+    }
+
+    private <T> T call(
+            BrokerServer broker, RemotingCommand request, Function<RemotingCommand, T> read) {
         RemotingCommand answer =
-                client.call(
-                                broker.address(),
-                                RemotingCommand.request(requestCode, header),
-                                Duration.ofSeconds(10))
-                        .join();
+                client.call(broker.address(), request, Duration.ofSeconds(10)).join();
         try {
             return read.apply(answer);
         } finally {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,6 +69,34 @@ class ElectedMasterTest {
         awaitMaster(b, 0);
 
         assertTrue(group.consumers(b, "readers").contains("member-1"));
+    }
+
+    @Test
+    void theNextMasterKnowsWhoHoldsEachQueue() {
+        String patient = "controllerHeartBeatTimeoutMills=30000"; // no needless election
+        BrokerServer a = group.startElected("a", patient);
+        awaitMaster(a, 0);
+        traffic.send(0, 1);
+        BrokerServer b = group.startElected("b", patient);
+        awaitMaster(a, 1);
+        assertEquals(List.of(0, 1), lock(a, "first", 0, 1));
+        group.unlock(a, "first", 1);
+        assertEquals(List.of(2), lock(a, "first", 2));
+        Optional<List<Integer>> ofSlave = group.lock(b, "second", 0);
+
+        group.stop("a");
+        awaitMaster(b, 0);
+        traffic.send(1, 1);
+
+        assertEquals(List.of(1, 3), lock(b, "second", 0, 1, 2, 3));
+        assertEquals(List.of(0, 2), lock(b, "first", 0, 1, 2, 3));
+        assertEquals(Optional.empty(), ofSlave);
+    }
+
+    private List<Integer> lock(BrokerServer master, String clientId, int... queueIds) {
+        return await().atMost(Duration.ofSeconds(60))
+                .until(() -> group.lock(master, clientId, queueIds), Optional::isPresent)
+                .orElseThrow();
     }
 
     private void awaitMaster(BrokerServer broker, int slaves) {

@@ -36,6 +36,11 @@ public record LockBatchRequestBody(
                 in.booleanOr("onlyThisBroker", false));
     }
 
+    /** The same about other queues. */
+    public LockBatchRequestBody with(List<MessageQueue> queues) {
+        return new LockBatchRequestBody(consumerGroup, clientId, queues, onlyThisBroker);
+    }
+
     @Override
     public void write(JsonOut out) {
         out.beginObject().member("clientId", clientId).member("consumerGroup", consumerGroup);

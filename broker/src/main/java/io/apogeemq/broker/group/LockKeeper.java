@@ -1,0 +1,35 @@
+package io.apogeemq.broker.group;
+
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestRefused;
+import java.util.function.Supplier;
+
+/** What a broker does about queue locks beside noting them in {@link QueueLocks}; by default nothing. */
+public interface LockKeeper {
+    /** Without a controller, nobody takes over the locks. */
+    LockKeeper IN_MEMORY = new LockKeeper() {};
+
+    /** Clients with an old route may take this broker for the master. */
+    LockKeeper ELECTED_SLAVE =
+            new LockKeeper() {
+                @Override
+                public void requireReady() {
+                    throw new RequestRefused(
+                            ResponseCode.SERVICE_NOT_AVAILABLE,
+                            "this broker is a slave: only its master locks queues");
+                }
+            };
+
+    /** @throws RequestRefused if this broker does not know who holds the locks */
+    default void requireReady() {}
+
+    /** Sends the answer once these locks are safe. */
+    default void locked(LockBatchRequestBody held, Reply reply, Supplier<RemotingCommand> answer) {
+        reply.send(answer.get());
+    }
+
+    default void unlocked(LockBatchRequestBody given) {}
+}
