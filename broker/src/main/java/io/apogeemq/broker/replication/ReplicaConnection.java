@@ -58,6 +58,7 @@ final class ReplicaConnection implements AutoCloseable {
     private long lastSentNanos; // the same
     private volatile long sentEnd;
     private volatile long lastHeardNanos;
+    private volatile boolean wasHeard;
 
     /** @param slaves addresses of the registered ones; may wait for the network */
     ReplicaConnection(
@@ -96,6 +97,7 @@ final class ReplicaConnection implements AutoCloseable {
             throw new EOFException("the replica closed the connection");
         }
         lastHeardNanos = clock.nanoTime();
+        wasHeard = true;
         received.flip();
         if (replica == null) {
             greet();
@@ -252,9 +254,9 @@ final class ReplicaConnection implements AutoCloseable {
 
     /** Closes the connection if nothing was heard from the replica for too long. */
     void closeIfSilent() {
-        // Replicas of both kinds say at once who they are.
+        // A slave of RocketMQ 4.x says nothing until its first heartbeat is due.
         Duration limit =
-                isOurs || replica == null
+                isOurs || (replica == null && wasHeard)
                         ? ReplicationConfig.SILENCE
                         : ReplicationConfig.PEER_SILENCE;
         long silence = clock.nanoTime() - lastHeardNanos;

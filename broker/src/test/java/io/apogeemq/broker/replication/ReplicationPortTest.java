@@ -95,6 +95,18 @@ class ReplicationPortTest {
     }
 
     @Test
+    void aSlaveOfRocketMq4MayBeSilentAtFirst() throws Exception {
+        try (Socket socket = new Socket("127.0.0.1", broker.broker().port() + 1)) {
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            expectClosed("Apog".getBytes(StandardCharsets.US_ASCII)); // the short limit has passed
+
+            socket.getOutputStream().write(longs(0));
+
+            assertEquals(0, new DataInputStream(socket.getInputStream()).readLong());
+        }
+    }
+
+    @Test
     void anEmptyReplicaGetsTheWholeLog() throws Exception {
         byte[] large = new byte[BrokerFixture.MAX_MESSAGE_BYTES - 1000];
         for (int i = 0; i < 17; i++) { // more than a file
