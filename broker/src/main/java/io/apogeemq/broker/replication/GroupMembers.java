@@ -8,7 +8,9 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.namesrv.BrokerMemberGroup;
+import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import io.apogeemq.remoting.protocol.namesrv.GetBrokerMemberGroupRequestHeader;
+import io.apogeemq.remoting.protocol.route.BrokerData;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -76,11 +78,26 @@ public final class GroupMembers {
             return Map.of(); // another one may know
         }
         try {
+            if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+                return askForAll(nameServer);
+            }
             return response.code() == ResponseCode.SUCCESS
                     ? BrokerMemberGroup.fromJson(response.bodyBytes()).brokerAddrs()
                     : Map.of();
         } finally {
             response.release();
+        }
+    }
+
+    /** Name servers of RocketMQ 4.x only list all brokers. */
+    private Map<Long, String> askForAll(String nameServer) {
+        try {
+            byte[] all = calls.body(nameServer, RequestCode.GET_BROKER_CLUSTER_INFO);
+            BrokerData group =
+                    ClusterInfo.fromJson(all).brokerAddrTable().get(identity.brokerName());
+            return group == null ? Map.of() : group.brokerAddrs();
+        } catch (IOException e) {
+            return Map.of(); // another one may know
         }
     }
 }

@@ -8,7 +8,8 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.namesrv.BrokerMemberGroup;
+import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
+import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
@@ -37,7 +38,8 @@ class LyingMasterTest {
                             ServerConfig.onPort(0),
                             loops,
                             ProcessorTable.builder()
-                                    .on(RequestCode.GET_BROKER_MEMBER_GROUP, this::nameMyself)
+                                    // as a name server of 4.x
+                                    .on(RequestCode.GET_BROKER_CLUSTER_INFO, this::nameMyself)
                                     .on(RequestCode.ATTACH_REPLICA, this::answerNonsense)
                                     .build(),
                             ConnectionListener.NONE);
@@ -61,13 +63,13 @@ class LyingMasterTest {
 
     private void nameMyself(RemotingCommand request, Reply reply) {
         Map<Long, String> master = Map.of(0L, "127.0.0.1:" + liar.port());
+        BrokerData group = BrokerData.of("SampleCluster", "brk-a", new TreeMap<>(master));
         reply.send(
                 RemotingCommand.response(
                         ResponseCode.SUCCESS,
                         null,
                         CommandHeader.EMPTY,
-                        new BrokerMemberGroup("SampleCluster", "brk-a", new TreeMap<>(master))
-                                .toJson()));
+                        new ClusterInfo(Map.of("brk-a", group), Map.of()).toJson()));
     }
 
     /** Success without any of the fields that belong to it. */
