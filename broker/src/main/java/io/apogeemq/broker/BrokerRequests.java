@@ -10,6 +10,7 @@ import io.apogeemq.broker.admin.StatsAdmin;
 import io.apogeemq.broker.admin.StoreAdmin;
 import io.apogeemq.broker.delay.RecallProcessor;
 import io.apogeemq.broker.delay.TimerAdmin;
+import io.apogeemq.broker.delay.TimerProgress;
 import io.apogeemq.broker.failover.EpochProcessor;
 import io.apogeemq.broker.group.ConsumerListProcessor;
 import io.apogeemq.broker.group.HeartbeatProcessor;
@@ -105,6 +106,13 @@ final class BrokerRequests {
             RedriveProcessor redrive,
             MasterTables tables) {}
 
+    /**
+     * What a slave tells about its tables.
+     *
+     * @param isFollowed it still has the id 0, so the other slaves copy from it
+     */
+    record SlaveProcessors(MasterTables tables, TimerProgress timers, boolean isFollowed) {}
+
     /** Requests that a slave refuses. */
     private static final List<Integer> MASTER_ONLY =
             List.of(
@@ -126,13 +134,7 @@ final class BrokerRequests {
                     RequestCode.LIST_TIMERS,
                     RequestCode.LIST_TRANSACTIONS,
                     RequestCode.RESUME_CHECK_HALF_MESSAGE,
-                    RequestCode.REDRIVE_DEAD_LETTERS,
-                    RequestCode.COPY_TABLES,
-                    RequestCode.GET_ALL_CONSUMER_OFFSET,
-                    RequestCode.GET_ALL_DELAY_OFFSET,
-                    RequestCode.GET_TIMER_CHECK_POINT,
-                    RequestCode.GET_TIMER_METRICS,
-                    RequestCode.GET_ALL_MESSAGE_REQUEST_MODE);
+                    RequestCode.REDRIVE_DEAD_LETTERS);
 
     private BrokerRequests() {}
 
@@ -149,19 +151,26 @@ final class BrokerRequests {
         return table.build();
     }
 
-    static ProcessorTable ofSlave(Processors p, Executor admin) {
+    static ProcessorTable ofSlave(Processors p, SlaveProcessors slave, Executor admin) {
         ProcessorTable.Builder table = ProcessorTable.builder();
         serve(table, p, admin);
         administer(table, p, admin);
         for (int code : MASTER_ONLY) {
-            table.on(
-                    code,
-                    (request, reply) ->
-                            reply.fail(
-                                    ResponseCode.SERVICE_NOT_AVAILABLE,
-                                    "this broker is a slave: only its master takes this request"));
+            table.on(code, BrokerRequests::refuseAsSlave);
         }
+        show(table, slave.tables, admin);
+        table.on(RequestCode.GET_TIMER_CHECK_POINT, slave.timers::show, admin)
+                .on(
+                        RequestCode.COPY_TABLES,
+                        slave.isFollowed ? slave.tables::copy : BrokerRequests::refuseAsSlave,
+                        admin);
         return table.build();
+    }
+
+    private static void refuseAsSlave(RemotingCommand request, Reply reply) {
+        reply.fail(
+                ResponseCode.SERVICE_NOT_AVAILABLE,
+                "this broker is a slave: only its master takes this request");
     }
 
     private static void accept(
@@ -179,11 +188,15 @@ final class BrokerRequests {
                 .on(RequestCode.RESUME_CHECK_HALF_MESSAGE, master.transactions::resume, admin)
                 .on(RequestCode.REDRIVE_DEAD_LETTERS, master.redrive::redrive, admin)
                 .on(RequestCode.COPY_TABLES, master.tables::copy, admin)
-                .on(RequestCode.GET_ALL_CONSUMER_OFFSET, master.tables::consumerOffsets, admin)
-                .on(RequestCode.GET_ALL_DELAY_OFFSET, master.tables::delayOffsets, admin)
-                .on(RequestCode.GET_TIMER_CHECK_POINT, master.timers::progress, admin)
-                .on(RequestCode.GET_TIMER_METRICS, master.tables::timerMetrics, admin)
-                .on(RequestCode.GET_ALL_MESSAGE_REQUEST_MODE, master.tables::requestModes, admin);
+                .on(RequestCode.GET_TIMER_CHECK_POINT, master.timers::progress, admin);
+        show(table, master.tables, admin);
+    }
+
+    private static void show(ProcessorTable.Builder table, MasterTables tables, Executor admin) {
+        table.on(RequestCode.GET_ALL_CONSUMER_OFFSET, tables::consumerOffsets, admin)
+                .on(RequestCode.GET_ALL_DELAY_OFFSET, tables::delayOffsets, admin)
+                .on(RequestCode.GET_TIMER_METRICS, tables::timerMetrics, admin)
+                .on(RequestCode.GET_ALL_MESSAGE_REQUEST_MODE, tables::requestModes, admin);
     }
 
     /** Changes of the tables, which slaves copy. */

@@ -342,7 +342,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
         return master.isPresent()
                 ? BrokerRequests.ofMaster(
                         processors, master.get().processors(), admin, store::publish)
-                : BrokerRequests.ofSlave(processors, admin);
+                : BrokerRequests.ofSlave(processors, slave.orElseThrow().processors(), admin);
     }
 
     private Server newServer(Machine machine) {

@@ -1,9 +1,11 @@
 package io.apogeemq.broker;
 
+import io.apogeemq.broker.delay.TimerProgress;
 import io.apogeemq.broker.failover.Election;
 import io.apogeemq.broker.persist.JsonTable;
 import io.apogeemq.broker.replication.Follower;
 import io.apogeemq.broker.replication.GroupMembers;
+import io.apogeemq.broker.replication.MasterTables;
 import io.apogeemq.broker.replication.StoreChanges;
 import io.apogeemq.broker.replication.TableCopies;
 import io.apogeemq.remoting.client.Caller;
@@ -21,6 +23,8 @@ final class SlaveParts implements AutoCloseable {
     private final Follower follower;
     private final TableCopies tableCopies;
     private final Caller client;
+    private final GroupMembers members;
+    private final BrokerRequests.SlaveProcessors processors;
 
     /** @param election if a controller elects the master; otherwise name servers know it */
     SlaveParts(
@@ -32,7 +36,7 @@ final class SlaveParts implements AutoCloseable {
             StoreChanges changes,
             Machine machine) {
         this.client = client;
-        GroupMembers members =
+        this.members =
                 new GroupMembers(
                         config.identity(),
                         config.registration().nameServers(),
@@ -46,6 +50,7 @@ final class SlaveParts implements AutoCloseable {
                         election.map(Election::master).orElse(members::master),
                         changes,
                         machine);
+        TimerProgress timers = new TimerProgress(store);
         this.tableCopies =
                 new TableCopies(
                         store,
@@ -57,8 +62,29 @@ final class SlaveParts implements AutoCloseable {
                                 store.smallFiles(),
                                 config.configDir().resolve("delayOffset.json"),
                                 DelayOffsetTable::read),
+                        timers,
                         changes,
                         machine);
+        this.processors =
+                new BrokerRequests.SlaveProcessors(
+                        new MasterTables(
+                                store,
+                                tables.topics(),
+                                tables.groups(),
+                                tables.offsets(),
+                                tables.offsetFile(),
+                                tableCopies::delayOffsets),
+                        timers,
+                        config.identity().brokerId() == 0);
+    }
+
+    BrokerRequests.SlaveProcessors processors() {
+        return processors;
+    }
+
+    /** The address of a configured master, if one is known. May wait for the network. */
+    Optional<String> master() {
+        return members.master().map(it -> it.address()).or(() -> follower.state().master());
     }
 
     Follower follower() {

@@ -44,6 +44,7 @@ import io.apogeemq.store.replica.ReplicaLog;
 import io.apogeemq.store.retention.DiskSpaceGuard;
 import io.apogeemq.store.retention.ReservedFiles;
 import io.apogeemq.store.retention.RetentionTask;
+import io.apogeemq.store.timer.ClosedTimers;
 import io.apogeemq.store.timer.TimerConfig;
 import io.apogeemq.store.timer.TimerStore;
 import io.apogeemq.store.verify.OpenStore;
@@ -649,6 +650,11 @@ public final class MessageStore implements AutoCloseable {
                 now(),
                 maxOffset(topic, 0),
                 this::queueOffsetAt);
+    }
+
+    /** The progress of the timers while they are not open. */
+    public ClosedTimers closedTimers() {
+        return new ClosedTimers(files, layout, clock);
     }
 
     private long queueOffsetAt(long physicalOffset) {

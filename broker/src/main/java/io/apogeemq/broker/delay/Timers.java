@@ -42,7 +42,7 @@ public final class Timers implements TimedWork, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Timers.class);
 
     /** RocketMQ's window: later timers are put in the timer topic again after that time. */
-    private static final long ROLL_WINDOW_MILLIS = Duration.ofDays(2).toMillis();
+    static final long ROLL_WINDOW_MILLIS = Duration.ofDays(2).toMillis();
 
     private static final int TAKEN_IN_PER_RUN = 1000;
     private static final int BYTES_PER_RUN = 4 << 20;
@@ -308,7 +308,7 @@ public final class Timers implements TimedWork, AutoCloseable {
     }
 
     /** Physical offset of the first timer from a queue offset on; 2^63-1 if there is none. */
-    private static long offsetOf(long queueOffset, MessageStore store) {
+    static long offsetOf(long queueOffset, MessageStore store) {
         return store.physicalOffset(
                 TopicName.TIMER_WHEEL,
                 0,

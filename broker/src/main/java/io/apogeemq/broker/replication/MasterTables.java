@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 /**
  * Sends the tables of a master to its replicas: COPY_TABLES (30006), and for RocketMQ's slaves
  * GET_ALL_CONSUMER_OFFSET (43), GET_ALL_DELAY_OFFSET (45), GET_TIMER_METRICS (61) and
- * GET_ALL_MESSAGE_REQUEST_MODE (402).
+ * GET_ALL_MESSAGE_REQUEST_MODE (402). A slave answers these, too, so that tools can compare the two.
  *
  * <p>Threads: the admin executor.
  */

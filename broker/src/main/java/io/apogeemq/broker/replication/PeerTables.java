@@ -1,15 +1,23 @@
 package io.apogeemq.broker.replication;
 
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.remoting.protocol.replica.TableVersions;
+import io.apogeemq.remoting.protocol.topic.GetTopicStatsInfoRequestHeader;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
+import io.apogeemq.remoting.protocol.topic.TopicStatsTable;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Fetches the tables of RocketMQ's master, one by one.
@@ -36,17 +44,64 @@ final class PeerTables {
                         calls.body(master, RequestCode.GET_ALL_CONSUMER_OFFSET));
         DelayOffsetTable delays =
                 DelayOffsetTable.fromJson(calls.body(master, RequestCode.GET_ALL_DELAY_OFFSET));
+        Map<String, SortedMap<Integer, Long>> nextOffsets =
+                known.isFirst() ? nextOffsets(master, topics) : Map.of();
         // The log end is read last: whatever the tables count lies below it.
         PeerMaster.LogRange log = PeerMaster.LogRange.of(calls, master);
         return new ReplicaTables(
                 log.end(),
                 log.start(),
                 Map.of(),
-                Map.of(),
+                nextOffsets,
                 unless(!known.isFirst() && topics.dataVersion().equals(known.topics()), topics),
                 unless(!known.isFirst() && groups.dataVersion().equals(known.groups()), groups),
                 Optional.of(offsets),
                 Optional.of(delays));
+    }
+
+    /** Of queues whose messages have all expired: a replica can't learn them from the log. */
+    private Map<String, SortedMap<Integer, Long>> nextOffsets(
+            String master, TopicConfigTable topics) throws IOException {
+        Map<String, SortedMap<Integer, Long>> byTopic = new HashMap<>();
+        for (String topic : topics.topics().keySet()) {
+            Optional<byte[]> stats =
+                    find(
+                            master,
+                            RequestCode.GET_TOPIC_STATS_INFO,
+                            new GetTopicStatsInfoRequestHeader(topic));
+            if (stats.isEmpty()) {
+                continue; // deleted meanwhile
+            }
+            for (var queue : TopicStatsTable.fromJson(stats.get()).offsetTable().entrySet()) {
+                long next = queue.getValue().maxOffset();
+                // 4.x leaves minOffset where it was, but has no time for the last message.
+                boolean isExpired =
+                        queue.getValue().minOffset() >= next
+                                || queue.getValue().lastUpdateTimestamp() <= 0;
+                if (next > 0 && isExpired) {
+                    byTopic.computeIfAbsent(topic, name -> new TreeMap<>())
+                            .put(queue.getKey().queueId(), next);
+                }
+            }
+        }
+        return byTopic;
+    }
+
+    /** How far timers are delivered; empty if the master has none, as 4.x. */
+    Optional<byte[]> timerProgress(String master) throws IOException {
+        return find(master, RequestCode.GET_TIMER_CHECK_POINT, CommandHeader.EMPTY);
+    }
+
+    private Optional<byte[]> find(String master, int code, CommandHeader header)
+            throws IOException {
+        RemotingCommand response = calls.call(master, RemotingCommand.request(code, header));
+        try {
+            return response.code() == ResponseCode.SUCCESS
+                    ? Optional.of(response.bodyBytes())
+                    : Optional.empty();
+        } finally {
+            response.release();
+        }
     }
 
     private static <T> Optional<T> unless(boolean isKnown, T table) {

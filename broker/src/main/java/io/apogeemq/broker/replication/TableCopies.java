@@ -1,5 +1,6 @@
 package io.apogeemq.broker.replication;
 
+import io.apogeemq.broker.delay.TimerProgress;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.persist.JsonTable;
@@ -23,7 +24,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +51,9 @@ public final class TableCopies implements AutoCloseable {
     /** Large tables are copied less often: each byte is worth so long a pause. */
     private static final long NANOS_PER_BYTE = 500;
 
+    /** The timers come from RocketMQ's master only. */
+    private record Fetched(ReplicaTables tables, Optional<byte[]> timers) {}
+
     private final MessageStore store;
     private final Follower follower;
 
@@ -55,9 +61,12 @@ public final class TableCopies implements AutoCloseable {
     private final GroupConfigs groups;
     private final ConsumerOffsets offsets;
     private final JsonTable<DelayOffsetTable> delayFile;
+    private final TimerProgress timers;
     private final StoreChanges changes;
     private final Clock clock;
     private final Loop thread;
+
+    private volatile DelayOffsetTable delayOffsets; // written by: ha-tables
 
     // confined to ha-tables
     private DataVersion offsetsVersion = DataVersion.NONE;
@@ -73,6 +82,7 @@ public final class TableCopies implements AutoCloseable {
             GroupConfigs groups,
             ConsumerOffsets offsets,
             JsonTable<DelayOffsetTable> delayFile,
+            TimerProgress timers,
             StoreChanges changes,
             Machine machine) {
         this.store = store;
@@ -82,6 +92,12 @@ public final class TableCopies implements AutoCloseable {
         this.groups = groups;
         this.offsets = offsets;
         this.delayFile = delayFile;
+        this.delayOffsets =
+                delayFile
+                        .loadIfReadable()
+                        .orElseGet(
+                                () -> new DelayOffsetTable(DataVersion.NONE, new TreeMap<>(), 0));
+        this.timers = timers;
         this.changes = changes;
         this.clock = machine.clock();
         this.dueNanos = clock.nanoTime();
@@ -96,6 +112,11 @@ public final class TableCopies implements AutoCloseable {
         thread.start();
     }
 
+    /** How far delayed messages are delivered, as last saved. */
+    public DelayOffsetTable delayOffsets() {
+        return delayOffsets;
+    }
+
     private long turn() {
         MasterLink link = follower.link().filter(it -> !it.closed().isDone()).orElse(null);
         boolean isDue = clock.nanoTime() - dueNanos >= 0 || link != copiedOver && !isFailing;
@@ -108,9 +129,13 @@ public final class TableCopies implements AutoCloseable {
 
     private void copy(MasterLink link) {
         try {
-            ReplicaTables tables = fetch(link);
+            Fetched fetched = fetch(link);
+            ReplicaTables tables = fetched.tables();
             awaitLog(link, tables.logEnd());
             apply(tables);
+            if (fetched.timers().isPresent()) {
+                timers.copy(fetched.timers().get(), tables.logEnd());
+            }
             changes.caughtUp();
             copiedOver = link;
             isFailing = false;
@@ -128,7 +153,7 @@ public final class TableCopies implements AutoCloseable {
         return String.valueOf(e.getCause() == null ? e : e.getCause());
     }
 
-    private ReplicaTables fetch(MasterLink link) throws IOException {
+    private Fetched fetch(MasterLink link) throws IOException {
         TableVersions known =
                 link == copiedOver
                         ? new TableVersions(
@@ -151,14 +176,17 @@ public final class TableCopies implements AutoCloseable {
         RemotingCommand response = calls.call(master, request);
         try {
             if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-                return new PeerTables(calls).fetch(master, known);
+                PeerTables peer = new PeerTables(calls);
+                // First: the deliveries that it counts lie below the log end of the tables.
+                Optional<byte[]> timerProgress = peer.timerProgress(master);
+                return new Fetched(peer.fetch(master, known), timerProgress);
             }
             if (response.code() != ResponseCode.SUCCESS) {
                 throw new IllegalStateException(
                         "master '" + master + "' answers: " + response.remark());
             }
             dueNanos += response.receivedBytes() * NANOS_PER_BYTE;
-            return ReplicaTables.fromJson(response.bodyBytes());
+            return new Fetched(ReplicaTables.fromJson(response.bodyBytes()), Optional.empty());
         } finally {
             response.release();
         }
@@ -198,6 +226,7 @@ public final class TableCopies implements AutoCloseable {
                 .ifPresent(
                         table -> {
                             delayFile.write(table);
+                            delayOffsets = table;
                             delayVersion = table.dataVersion();
                         });
     }

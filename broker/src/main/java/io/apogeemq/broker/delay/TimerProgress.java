@@ -1,0 +1,96 @@
+package io.apogeemq.broker.delay;
+
+import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.timer.TimerCheckpoint;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.file.MappedSlice;
+import io.apogeemq.store.read.TimeBoundary;
+import io.apogeemq.store.timer.ClosedTimers;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * What a slave knows about delivered timers. RocketMQ's copies don't name their sources, so without its
+ * progress a promoted slave would deliver every timer in the log again.
+ *
+ * <p>Threads: {@code ha-tables} copies, any thread shows.
+ */
+public final class TimerProgress {
+    /** How much later than its store time RocketMQ may have taken a timer in. */
+    private static final long TAKE_IN_MILLIS = 10_000;
+
+    private final MessageStore store;
+    private final ClosedTimers file;
+    private volatile Optional<byte[]> saved; // written by: ha-tables
+
+    public TimerProgress(MessageStore store) {
+        this.store = store;
+        this.file = store.closedTimers();
+        try {
+            this.saved = file.peerProgress();
+        } catch (IOException e) {
+            this.saved = Optional.empty(); // reported and repaired when a master opens the timers
+        }
+    }
+
+    /**
+     * Saves the progress of RocketMQ's master.
+     *
+     * @param logEnd flushed and dispatched; the deliveries that the progress counts lie below it
+     */
+    public void copy(byte[] progress, long logEnd) throws IOException {
+        TimerCheckpoint master = TimerCheckpoint.read(progress);
+        if (master.queueOffset() > 0) {
+            file.markDelivered(
+                    Math.min(logEnd, Timers.offsetOf(master.queueOffset(), store)),
+                    certainBefore(master.second()),
+                    logEnd);
+        }
+        saved = Optional.of(progress);
+    }
+
+    /**
+     * A timer beyond the roll window counts as delivered at the end of that window. RocketMQ's window
+     * begins a little later than ours, so it may not have rolled the timer yet. Going back to such a
+     * timer repeats a few seconds of others, but loses none.
+     */
+    private long certainBefore(long second) {
+        long storedBefore = second * 1000 - Timers.ROLL_WINDOW_MILLIS;
+        long end = store.maxOffset(TopicName.TIMER_WHEEL, 0);
+        long first =
+                store.offsetByTime(
+                        TopicName.TIMER_WHEEL,
+                        0,
+                        storedBefore - TAKE_IN_MILLIS,
+                        TimeBoundary.LOWER);
+        for (long at = Math.max(0, first); at < end; at++) {
+            try (MappedSlice slice = store.record(Timers.offsetOf(at, store)).orElse(null)) {
+                if (slice == null) {
+                    continue;
+                }
+                SourceRecord timer = SourceRecord.of(slice);
+                if (timer.storeTimestamp() >= storedBefore) {
+                    break;
+                }
+                long rollMillis = timer.storeTimestamp() + Timers.ROLL_WINDOW_MILLIS;
+                if (Timers.dueMillis(timer) > rollMillis) {
+                    return rollMillis / 1000;
+                }
+            }
+        }
+        return second;
+    }
+
+    /** Handles GET_TIMER_CHECK_POINT (60). */
+    public void show(RemotingCommand request, Reply reply) {
+        saved.ifPresentOrElse(
+                body ->
+                        reply.send(
+                                RemotingCommand.response(ResponseCode.SUCCESS, null, null, body)),
+                () -> reply.fail(ResponseCode.SYSTEM_ERROR, "this slave has no timer progress"));
+    }
+}
