@@ -130,6 +130,7 @@ public final class BrokerServer implements AutoCloseable {
                         next.leadership(),
                         elected.map(Elected::election),
                         new Changes(),
+                        (kind, id) -> assign(new Role(kind, id, Leadership.CONFIGURED)),
                         before,
                         machine);
         if (next.isMaster()) {

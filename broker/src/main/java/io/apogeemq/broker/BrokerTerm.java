@@ -6,6 +6,7 @@ import io.apogeemq.broker.admin.ConnectionAdmin;
 import io.apogeemq.broker.admin.GroupAdmin;
 import io.apogeemq.broker.admin.ProgressAdmin;
 import io.apogeemq.broker.admin.RetentionAdmin;
+import io.apogeemq.broker.admin.RoleChange;
 import io.apogeemq.broker.admin.RuntimeTable;
 import io.apogeemq.broker.admin.StatsAdmin;
 import io.apogeemq.broker.admin.StoreAdmin;
@@ -97,6 +98,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
     private final Replication replication;
     private final Optional<MasterParts> master;
     private final Optional<SlaveParts> slave;
+    private final RoleChange roleChange;
     private final ProcessorTable requests;
     private final Server server;
     private final boolean inheritsServer;
@@ -111,6 +113,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
      * @param leadership by what right a master is the master
      * @param election if a controller elects the master
      * @param storeChanges for a replica whose log differs from its master's
+     * @param roles takes a role that an operator sets
      * @param before a slave's term over the same store, after its {@link #leave}
      */
     BrokerTerm(
@@ -119,6 +122,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             Leadership leadership,
             Optional<Election> election,
             StoreChanges storeChanges,
+            RoleChange.Broker roles,
             Optional<BrokerTerm> before,
             Machine machine) {
         this.config = config;
@@ -195,6 +199,9 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                                                     election,
                                                     storeChanges,
                                                     machine)));
+            roleChange =
+                    new RoleChange(
+                            tables.live(), () -> slave.flatMap(SlaveParts::master), roles, machine);
             requests = requests(processors(coldRead, client));
             inheritsServer = before.isPresent();
             server =
@@ -305,7 +312,8 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                                 tables.stats(),
                                 master.map(MasterParts::timers),
                                 haStatus::rows,
-                                clock)),
+                                clock),
+                        roleChange),
                 new GroupAdmin(
                         tables.groups(), tables.offsets(), tables.offsetFile(), tables.stats()),
                 new ConnectionAdmin(tables.consumers(), tables.producers()),

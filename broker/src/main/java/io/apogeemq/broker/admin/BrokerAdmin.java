@@ -38,10 +38,12 @@ public final class BrokerAdmin {
 
     private final LiveConfig config;
     private final RuntimeTable runtime;
+    private final RoleChange role;
 
-    public BrokerAdmin(LiveConfig config, RuntimeTable runtime) {
+    public BrokerAdmin(LiveConfig config, RuntimeTable runtime, RoleChange role) {
         this.config = requireNonNull(config, "config");
         this.runtime = requireNonNull(runtime, "runtime");
+        this.role = requireNonNull(role, "role");
     }
 
     /** Handles GET_BROKER_RUNTIME_INFO (28). */
@@ -83,7 +85,14 @@ public final class BrokerAdmin {
                             + " next cleaning; if that is meant, set it in the configuration file");
             return;
         }
-        List<String> temporary = config.update(changes);
+        if (role.isAskedBy(changes)) {
+            role.begin(changes, temporary -> confirm(changes, temporary, reply));
+        } else {
+            confirm(changes, config.update(changes), reply);
+        }
+    }
+
+    private static void confirm(Map<String, String> changes, List<String> temporary, Reply reply) {
         log.info(
                 "settings changed by an administrator keys={} peer={}",
                 changes.keySet(),

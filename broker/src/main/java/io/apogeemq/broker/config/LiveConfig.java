@@ -114,6 +114,21 @@ public final class LiveConfig {
         for (Runnable listener : listeners) {
             listener.run();
         }
+        return temporary(changes);
+    }
+
+    /** Like {@link #update}, but only writes the file: the caller puts the changes into effect. */
+    public List<String> save(Map<String, String> changes) {
+        changeLock.lock();
+        try {
+            writeFile(changes);
+        } finally {
+            changeLock.unlock();
+        }
+        return temporary(changes);
+    }
+
+    private List<String> temporary(Map<String, String> changes) {
         return given.settings().stream()
                 .filter(ConfigSetting::beatsFile)
                 .map(setting -> setting.key().name())
