@@ -32,6 +32,7 @@ import io.apogeemq.admin.message.ShowDeadLetter;
 import io.apogeemq.admin.message.TimerList;
 import io.apogeemq.admin.message.TimerRecall;
 import io.apogeemq.admin.message.TransactionList;
+import io.apogeemq.admin.migrate.Migrate;
 import io.apogeemq.admin.topic.DeleteTopic;
 import io.apogeemq.admin.topic.TopicList;
 import io.apogeemq.admin.topic.TopicRoute;
@@ -75,6 +76,7 @@ final class CommandTable {
                         InSyncSets.command(),
                         Epochs.command(),
                         ElectMaster.command(),
+                        Migrate.command(),
                         StatsAll.command(),
                         BrokerStatus.ofSettings(),
                         UpdateBrokerConfig.command(),

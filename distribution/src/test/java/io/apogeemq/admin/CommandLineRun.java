@@ -10,6 +10,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** What one run of mqadmin printed and gave back. */
 public record CommandLineRun(int exitCode, String out, String err) {
@@ -21,9 +22,23 @@ public record CommandLineRun(int exitCode, String out, String err) {
 
     /** Runs mqadmin in an environment. */
     public static CommandLineRun in(Map<String, String> environment, String... args) {
+        return watched(environment, line -> {}, args);
+    }
+
+    /** The same for an operator who acts on each line of the output before the command goes on. */
+    public static CommandLineRun watched(
+            Map<String, String> environment, Consumer<String> operator, String... args) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        int exitCode = MqAdmin.run(args, stream(out), stream(err), environment);
+        PrintStream lines =
+                new PrintStream(out, true, StandardCharsets.UTF_8) {
+                    @Override
+                    public void println(String line) {
+                        super.println(line);
+                        operator.accept(line);
+                    }
+                };
+        int exitCode = MqAdmin.run(args, lines, stream(err), environment);
         return new CommandLineRun(
                 exitCode,
                 out.toString(StandardCharsets.UTF_8),

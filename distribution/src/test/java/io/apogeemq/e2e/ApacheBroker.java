@@ -1,6 +1,7 @@
 package io.apogeemq.e2e;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.config.ConfigFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -35,7 +36,7 @@ public final class ApacheBroker implements AutoCloseable {
         all.putIfAbsent("mappedFileSizeCommitLog", Integer.toString(16 << 20));
         // With the usual intervals these two keep most of a core busy, also at rest.
         all.put("transactionMetricFlushInterval", "60000");
-        all.put("timerFlushIntervalMs", "60000");
+        all.putIfAbsent("timerFlushIntervalMs", "60000");
         List<String> lines = new ArrayList<>();
         all.forEach((key, value) -> lines.add(key + '=' + value));
         this.configFile = config(folder, "broker.conf", lines);
@@ -95,6 +96,18 @@ public final class ApacheBroker implements AutoCloseable {
                     () -> "not registered: " + process);
         }
         return this;
+    }
+
+    /** Edits its file for the next start. */
+    public void setRole(String role, int id) {
+        try {
+            ConfigFile.read(configFile)
+                    .with("brokerRole", role)
+                    .with("brokerId", Integer.toString(id))
+                    .write(configFile);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write '" + configFile + "'", e);
+        }
     }
 
     /** Stops as an operator does. */

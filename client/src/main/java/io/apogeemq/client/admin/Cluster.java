@@ -118,6 +118,11 @@ public final class Cluster {
                 read("epochs", brokerAddress, RequestCode.GET_BROKER_EPOCH_CACHE));
     }
 
+    /** What a broker has stored. */
+    public BrokerContents contents(String brokerAddress) {
+        return new BrokerContents(calls, brokerAddress);
+    }
+
     /** The effective settings of a broker. */
     public SortedMap<String, String> brokerConfig(String brokerAddress) {
         return PropertiesText.read(read("settings", brokerAddress, RequestCode.GET_BROKER_CONFIG));

@@ -3,24 +3,22 @@ package io.apogeemq.e2e.replication;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.producer.Producer;
-import io.apogeemq.client.producer.SendStatus;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.ApacheBroker;
 import io.apogeemq.e2e.Deadline;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A broker name moves from Apache's broker to ours and back, by replication: the next master first
- * follows the old one. Each serves what the other had when it ended.
+ * A broker name moves from Apache's broker to ours and back with {@code mqadmin migrate}, while clients
+ * send and consume. Each broker goes on where the other has ended.
  */
 class ApacheReplicationIT {
     private static final int FIRST_JAVA_ON_WHICH_THE_PEER_CANNOT_RESTART = 25;
@@ -33,70 +31,91 @@ class ApacheReplicationIT {
         assumeTrue(
                 Runtime.version().feature() < FIRST_JAVA_ON_WHICH_THE_PEER_CANNOT_RESTART,
                 "Apache's broker can't open a store for the second time on this Java");
-        try (BrokerGroup group = new BrokerGroup(directory)) {
+        try (BrokerGroup group = new BrokerGroup(directory);
+                ApacheBroker apache = apache(group).start();
+                LiveTraffic live = new LiveTraffic(group.nameServers())) {
             Traffic traffic = new Traffic(group.nameServers());
-            List<String> sent = new ArrayList<>();
-            try (ApacheBroker master = apache(group, "ASYNC_MASTER", 0)) {
-                master.start();
-                sent.addAll(traffic.send(0, MESSAGES));
-                assertEquals(sorted(sent), traffic.consumeAndCommit("Early", MESSAGES));
-                BrokerServer slave = group.startSlave("ours", 1, "slaveReadEnable=true");
-                sent.addAll(traffic.send(MESSAGES, 10));
-                Deadline.await(
-                        () ->
-                                group.committed(slave, "Early", "Orders", 4) == MESSAGES
-                                        && group.messages(slave, "Orders", 4) == sent.size(),
-                        () -> "not copied: " + group.status(slave));
-                master.kill();
-            }
-            assertEquals(sorted(sent), traffic.consume(sent.size()));
+            List<String> sent = traffic.send(0, MESSAGES);
+            sent.addAll(sendDelayed(traffic));
+            assertEquals(sent, traffic.consumeAndCommit("Early", sent.size()));
+            live.awaitAll();
 
-            group.stop("ours");
-            BrokerServer master = group.startMaster("ours");
-            sent.addAll(traffic.send(MESSAGES + 10, 10));
-            assertEquals(
-                    sent.subList(MESSAGES, MESSAGES + 20), traffic.consumeAndCommit("Early", 20));
-            try (ApacheBroker slave = apache(group, "SLAVE", 1)) {
-                slave.start();
-                Deadline.await(
-                        () -> group.status(master).inSyncReplicas() == 1,
-                        () -> "not copied: " + group.status(master));
-                Message last = Traffic.message(MESSAGES + 20);
-                try (Producer producer = traffic.producer()) {
-                    assertEquals(SendStatus.SEND_OK, producer.send(last).status());
-                }
-                sent.add(new String(last.body(), StandardCharsets.UTF_8));
-                group.stop("ours");
+            BrokerServer ours = group.startSlave("ours", 1);
+            assertDone(
+                    group.migrate(
+                            apache.address(),
+                            ours.address(),
+                            line -> {
+                                if (line.contains("NOW: stop the broker")) {
+                                    apache.stop();
+                                }
+                            },
+                            "--role",
+                            "SYNC_MASTER"));
+            live.awaitAll();
+            assertGoesOn(traffic, sent);
+            assertEquals(sent.size(), group.messages(ours, "Orders", 4), "none is delivered again");
 
-                assertEquals(sorted(sent), traffic.consume(sent.size()));
-            }
+            apache.setRole("SLAVE", 1);
+            apache.start();
+            Deadline.await(
+                    () -> group.status(ours).inSyncReplicas() == 1,
+                    () -> "not copied: " + group.status(ours));
+            assertDone(
+                    group.migrate(
+                            ours.address(),
+                            apache.address(),
+                            line -> {
+                                if (line.contains("NOW: stop the broker")) {
+                                    group.stop("ours");
+                                } else if (line.contains(
+                                        "set brokerId=0 and brokerRole=SYNC_MASTER")) {
+                                    apache.stop();
+                                    apache.setRole("SYNC_MASTER", 0);
+                                    apache.start();
+                                }
+                            }));
+            live.awaitAll();
+            assertGoesOn(traffic, sent);
+            assertEquals(sent.stream().sorted().toList(), traffic.consume(sent.size()));
         }
     }
 
-    private static List<String> sorted(List<String> bodies) {
-        List<String> sorted = new ArrayList<>(bodies);
-        Collections.sort(sorted);
-        return sorted;
+    private static List<String> sendDelayed(Traffic traffic) {
+        try (Producer producer = traffic.producer()) {
+            producer.send(Message.builder("Orders").body("level").delayLevel(1).build());
+            producer.send(
+                    Message.builder("Orders")
+                            .body("timer")
+                            .deliverAfter(Duration.ofSeconds(1))
+                            .build());
+        }
+        return List.of("level", "timer");
     }
 
-    /** Apache's broker in this role, always with the same store. */
-    private ApacheBroker apache(BrokerGroup group, String role, int id) {
+    /** A group that had consumed everything gets new messages only. */
+    private static void assertGoesOn(Traffic traffic, List<String> sent)
+            throws InterruptedException {
+        List<String> more = traffic.send(sent.size(), 10);
+        assertEquals(more, traffic.consumeAndCommit("Early", more.size()));
+        sent.addAll(more);
+    }
+
+    private static void assertDone(CommandLineRun run) {
+        assertEquals(0, run.exitCode(), run.out() + run.err());
+    }
+
+    private ApacheBroker apache(BrokerGroup group) {
         return new ApacheBroker(
-                directory.resolve("apache-" + role),
+                directory.resolve("apache"),
                 group.nameServers(),
                 Map.of(
                         "brokerName",
                         "group",
                         "brokerClusterName",
                         "Cluster",
-                        "brokerRole",
-                        role,
-                        "brokerId",
-                        Integer.toString(id),
-                        "slaveReadEnable",
-                        "true",
-                        "storePathRootDir",
-                        directory.resolve("apache-store").toString(),
+                        "timerFlushIntervalMs",
+                        "1000",
                         "mappedFileSizeCommitLog",
                         Integer.toString(BrokerGroup.LOG_FILE_BYTES)));
     }

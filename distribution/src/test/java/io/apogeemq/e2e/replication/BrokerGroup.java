@@ -1,5 +1,6 @@
 package io.apogeemq.e2e.replication;
 
+import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
@@ -41,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -92,12 +94,25 @@ final class BrokerGroup implements AutoCloseable {
                 new BrokerServer(
                         BrokerConfig.of(
                                 BrokerConfigKeys.SCHEMA.resolver().words(words).resolve(),
-                                Optional.empty(),
+                                Optional.of(configFile(folder)),
                                 directory.resolve(folder)),
                         loops);
         members.put(folder, broker);
         broker.start();
         return broker;
+    }
+
+    /** Where a member saves changed settings. */
+    Path configFile(String folder) {
+        return directory.resolve(folder + ".conf");
+    }
+
+    /** Runs {@code mqadmin migrate}; the operator sees each line of its output. */
+    CommandLineRun migrate(String from, String to, Consumer<String> operator, String... options) {
+        return CommandLineRun.watched(
+                Map.of("NAMESRV_ADDR", nameServers()),
+                operator,
+                with(options, "migrate", "-f", from, "-t", to));
     }
 
     BrokerServer startMaster(String folder, String... settings) {

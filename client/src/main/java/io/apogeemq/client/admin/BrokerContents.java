@@ -1,0 +1,114 @@
+package io.apogeemq.client.admin;
+
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
+import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
+import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
+import io.apogeemq.remoting.protocol.offset.GetMaxOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.query.ViewMessageRequestHeader;
+import io.apogeemq.remoting.protocol.timer.TimerCheckpoint;
+import io.apogeemq.remoting.protocol.topic.GetTopicStatsInfoRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
+import io.apogeemq.remoting.protocol.topic.TopicOffset;
+import io.apogeemq.remoting.protocol.topic.TopicStatsTable;
+import java.util.Map;
+import java.util.SortedMap;
+
+/**
+ * What one broker has stored, master or slave, to compare it with another. Threads and errors: see
+ * {@link AdminClient}.
+ */
+public final class BrokerContents {
+    private final AdminCalls calls;
+    private final String address;
+
+    BrokerContents(AdminCalls calls, String address) {
+        this.calls = calls;
+        this.address = address;
+    }
+
+    /** The settings of all topics, by name. */
+    public Map<String, TopicConfig> topics() {
+        return TopicConfigTable.fromJson(table("topics", RequestCode.GET_ALL_TOPIC_CONFIG))
+                .topics();
+    }
+
+    /** The settings of all consumer groups, by name. */
+    public Map<String, SubscriptionGroupConfig> groups() {
+        return SubscriptionGroupTable.fromJson(
+                        table("groups", RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG))
+                .groups();
+    }
+
+    /** Committed offsets by {@code topic@group} and queue id. */
+    public Map<String, SortedMap<Integer, Long>> consumerOffsets() {
+        return ConsumerOffsetTable.fromJson(
+                        table("consumer offsets", RequestCode.GET_ALL_CONSUMER_OFFSET))
+                .offsetTable();
+    }
+
+    /** Sets the committed offset of a group on this broker only. */
+    public void commit(String group, String topic, int queueId, long queueOffset) {
+        ask(
+                "change of an offset",
+                RequestCode.UPDATE_CONSUMER_OFFSET,
+                new UpdateConsumerOffsetRequestHeader(group, topic, queueId, queueOffset));
+    }
+
+    /** Queue offset of the next delivery of each delay level. */
+    public SortedMap<Integer, Long> delayOffsets() {
+        return DelayOffsetTable.fromJson(table("delay progress", RequestCode.GET_ALL_DELAY_OFFSET))
+                .offsetTable();
+    }
+
+    /** How far timers are delivered. */
+    public TimerCheckpoint timerProgress() {
+        return TimerCheckpoint.read(table("timer progress", RequestCode.GET_TIMER_CHECK_POINT));
+    }
+
+    /** The offsets of the queues of a topic. */
+    public SortedMap<MessageQueue, TopicOffset> queues(String topic) {
+        Answer answer =
+                ask(
+                        "queues of '" + topic + "'",
+                        RequestCode.GET_TOPIC_STATS_INFO,
+                        new GetTopicStatsInfoRequestHeader(topic));
+        return TopicStatsTable.fromJson(answer.body()).offsetTable();
+    }
+
+    /** Queue offset that the next message will get. */
+    public long nextOffset(String topic, int queueId) {
+        return ask(
+                        "end of a queue of '" + topic + "'",
+                        RequestCode.GET_MAX_OFFSET,
+                        new GetMaxOffsetRequestHeader(topic, queueId, false))
+                .fields()
+                .requireLong("offset");
+    }
+
+    /** The bytes of the record that starts at an offset of the log. */
+    public byte[] record(long physicalOffset) {
+        return ask(
+                        "record at " + physicalOffset,
+                        RequestCode.VIEW_MESSAGE_BY_ID,
+                        new ViewMessageRequestHeader("", physicalOffset))
+                .body();
+    }
+
+    private byte[] table(String subject, int code) {
+        return ask(subject, code, CommandHeader.EMPTY).body();
+    }
+
+    private Answer ask(String subject, int code, CommandHeader header) {
+        return calls.ask(
+                "the " + subject + " of broker '" + address + "'",
+                address,
+                RemotingCommand.request(code, header));
+    }
+}

@@ -1,0 +1,100 @@
+package io.apogeemq.admin.migrate;
+
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.BrokerConfigKeys.BrokerRole;
+import io.apogeemq.broker.config.DelayKeys;
+import io.apogeemq.client.admin.BrokerContents;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.client.admin.Cluster;
+import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.client.error.ClientException;
+import io.apogeemq.common.config.ConfigKey;
+import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.common.topic.TopicName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** One of the two brokers of a migration, ours or Apache's. Every method asks the broker. */
+record Member(Cluster cluster, String address) {
+    BrokerContents contents() {
+        return cluster.contents(address);
+    }
+
+    Map<String, String> settings() {
+        return cluster.brokerConfig(address);
+    }
+
+    /** Empty if the broker does not answer. */
+    Optional<BrokerRole> role() {
+        try {
+            return Optional.of(BrokerRole.valueOf(settings().get("brokerRole")));
+        } catch (BrokerRefusedException e) {
+            throw e;
+        } catch (ClientException e) {
+            return Optional.empty();
+        }
+    }
+
+    boolean isMaster() {
+        return role().filter(role -> role != BrokerRole.SLAVE).isPresent();
+    }
+
+    boolean isSlave() {
+        return role().equals(Optional.of(BrokerRole.SLAVE));
+    }
+
+    boolean isApache() {
+        return !cluster.brokerStatus(address).containsKey("apogee.storeState");
+    }
+
+    boolean isApache4() {
+        return cluster.brokerStatus(address).getOrDefault("brokerVersionDesc", "").startsWith("V4");
+    }
+
+    /** Whether the NameServers send producers to this broker. */
+    boolean isRegisteredAsMaster() {
+        return cluster.brokerAt(address).filter(BrokerNode::isMaster).isPresent();
+    }
+
+    /** Whether it has ever stored a message with a delivery time. */
+    boolean hasTimers() {
+        return contents().nextOffset(TopicName.TIMER_WHEEL, 0) > 0;
+    }
+
+    long logStart() {
+        return offset("commitLogMinOffset");
+    }
+
+    long logEnd() {
+        return offset("commitLogMaxOffset");
+    }
+
+    /** An empty log has none, or a negative one. */
+    private long offset(String key) {
+        return Math.max(0, Long.parseLong(cluster.brokerStatus(address).getOrDefault(key, "0")));
+    }
+
+    long logFileBytes() {
+        ConfigKey key = BrokerConfigKeys.MAPPED_FILE_SIZE_COMMIT_LOG;
+        return parsed(key.name()).bytes(key);
+    }
+
+    List<Duration> delayLevels() {
+        return DelayKeys.levels(parsed("messageDelayLevel"));
+    }
+
+    /** The same value can be written in several ways. */
+    private ConfigValues parsed(String key) {
+        return BrokerConfigKeys.SCHEMA
+                .resolver()
+                .words(List.of(key + '=' + settings().get(key)))
+                .resolve();
+    }
+
+    @Override
+    public String toString() {
+        return "'" + address + "'";
+    }
+}

@@ -1,0 +1,105 @@
+package io.apogeemq.admin.migrate;
+
+import io.apogeemq.admin.Arguments;
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.broker.config.BrokerConfigKeys.BrokerRole;
+import java.time.Duration;
+import java.util.List;
+import org.apache.commons.cli.OptionGroup;
+import org.apache.commons.cli.Options;
+
+/** The command line of a {@link Migration}. Threads: confined to the main thread. */
+public final class Migrate {
+    private static final int DEFAULT_TIMEOUT_SECONDS = 300;
+
+    private Migrate() {}
+
+    public static Command command() {
+        OptionGroup mode = new OptionGroup();
+        mode.addOption(OptionTexts.flag(null, "dryRun", "only compare the brokers"));
+        mode.addOption(
+                OptionTexts.flag(null, "abort", "make the old master accept messages again"));
+        mode.addOption(
+                OptionTexts.value(
+                        "logEnd",
+                        "go on after the old master was stopped; an earlier run has printed the value"));
+        return new Command(
+                Subject.CLUSTER,
+                "migrate",
+                "replace a running master by its slave: from Apache's broker to ours, or back",
+                new Options()
+                        .addOption(OptionTexts.required("f", "from", "the master, host:port"))
+                        .addOption(OptionTexts.required("t", "to", "its slave, host:port"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "role",
+                                        "SYNC_MASTER or ASYNC_MASTER; default: that of the old master"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "timeout",
+                                        "seconds to wait for each check, and for you; default: "
+                                                + DEFAULT_TIMEOUT_SECONDS))
+                        .addOptionGroup(mode),
+                List.of(
+                        "-f 192.0.2.1:10911 -t 192.0.2.2:10911 --dryRun",
+                        "-f 192.0.2.1:10911 -t 192.0.2.2:10911"),
+                Migrate::run);
+    }
+
+    private static void run(Invocation call) {
+        Arguments arguments = call.arguments();
+        Member from = new Member(call.admin().cluster(), arguments.require("from"));
+        Member to = new Member(call.admin().cluster(), arguments.require("to"));
+        if (from.equals(to)) {
+            throw new UsageProblem("--from and --to name the same broker");
+        }
+        int seconds = arguments.intOr("timeout", DEFAULT_TIMEOUT_SECONDS, 0, Integer.MAX_VALUE);
+        Migration migration =
+                new Migration(
+                        from,
+                        to,
+                        arguments.text("role").map(Migrate::role),
+                        new Progress(call, Duration.ofSeconds(seconds)));
+        if (arguments.has("dryRun")) {
+            migration.dryRun();
+            answer(call, "ready", from, to + " can take over. Nothing was changed.");
+        } else if (arguments.has("abort")) {
+            migration.abort();
+            answer(call, "aborted", from, from + " is the master and accepts messages.");
+        } else {
+            migration.run(
+                    arguments
+                            .text("logEnd")
+                            .map(text -> arguments.longOr("logEnd", 0, 0, Long.MAX_VALUE)));
+            answer(
+                    call,
+                    "done",
+                    to,
+                    to
+                            + " is the master. Start "
+                            + from
+                            + " again only with brokerRole=SLAVE and a brokerId above 0.");
+        }
+    }
+
+    private static BrokerRole role(String text) {
+        if (!text.equals("SYNC_MASTER") && !text.equals("ASYNC_MASTER")) {
+            throw new UsageProblem("--role '" + text + "' must be SYNC_MASTER or ASYNC_MASTER");
+        }
+        return BrokerRole.valueOf(text);
+    }
+
+    private static void answer(Invocation call, String state, Member master, String text) {
+        call.answer(
+                json ->
+                        json.beginObject()
+                                .member("master", master.address())
+                                .member("state", state)
+                                .endObject(),
+                out -> out.println(text));
+    }
+}
