@@ -9,14 +9,17 @@ import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.RoleKeeper;
 import io.apogeemq.broker.failover.Slaves;
+import io.apogeemq.broker.failover.Stall;
 import io.apogeemq.broker.replication.StoreChanges;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
 import io.apogeemq.remoting.transport.EventLoops;
+import io.apogeemq.store.LogOffsets;
 import io.apogeemq.store.StoreException;
 import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.flush.FlushConfig;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -41,6 +44,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class BrokerServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BrokerServer.class);
+    private static final Duration SYNC_FLUSH_STALL = Duration.ofSeconds(10); // all sends time out
+    private static final Duration OTHER_STALL = Duration.ofMinutes(1);
     private static final Duration RETRY = Duration.ofSeconds(2);
 
     /** What the broker is in its group. */
@@ -68,6 +73,7 @@ public final class BrokerServer implements AutoCloseable {
     // written by: role
     private volatile BrokerTerm term; // the latest one; null before the first
     private volatile boolean hasFailed; // the last change did
+    private volatile boolean isChanging;
     private Role role; // of the latest term
     private long retryNanos;
 
@@ -183,6 +189,7 @@ public final class BrokerServer implements AutoCloseable {
         if (hasFailed && retryNanos - begin > 0) {
             return retryNanos - begin;
         }
+        isChanging = true;
         try {
             change(next);
             hasFailed = false;
@@ -203,6 +210,7 @@ public final class BrokerServer implements AutoCloseable {
             retryNanos = machine.clock().nanoTime() + RETRY.toNanos();
             closeTerm();
         }
+        isChanging = false;
         return 0;
     }
 
@@ -271,8 +279,15 @@ public final class BrokerServer implements AutoCloseable {
     private final class Elected implements RoleKeeper.Broker {
         private final LogEpochs epochs;
         private final RoleKeeper roles;
+        private final Stall flushing;
+        private final Stall changing = new Stall(OTHER_STALL, machine.clock());
 
         Elected(FailoverConfig failover, StoreFiles files) {
+            FlushConfig flush = config.store().flush();
+            this.flushing =
+                    new Stall(
+                            flush.isSync() ? SYNC_FLUSH_STALL : OTHER_STALL.plus(flush.interval()),
+                            machine.clock());
             this.epochs = new LogEpochs(files, config.store().rootDir());
             this.roles = new RoleKeeper(config.identity(), failover, this, files, machine);
         }
@@ -311,7 +326,10 @@ public final class BrokerServer implements AutoCloseable {
 
         @Override
         public Condition condition() {
-            if (hasFailed || store.isBroken()) {
+            LogOffsets at = store.get().offsets();
+            boolean flushHangs = flushing.isOverLimit(at.flushed() < at.max(), at.flushed());
+            boolean changeHangs = changing.isOverLimit(isChanging, 0);
+            if (hasFailed || store.isBroken() || flushHangs || changeHangs) {
                 return Condition.LEAVING;
             }
             return store.isIncomplete() ? Condition.RECOVERING : Condition.READY;

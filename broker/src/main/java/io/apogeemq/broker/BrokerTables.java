@@ -106,7 +106,7 @@ record BrokerTables(
         }
         boolean mayBeShort =
                 leadership.isElected()
-                        ? !leadership.isClean() && leadership.epoch() > 1
+                        ? !leadership.isClean()
                         : isPromoted || store.mayHaveLostMessages();
         mayBeShort |= files.exists(MemberStore.incompleteMarker(config));
         LogTruncation truncation =

@@ -124,7 +124,8 @@ final class MasterParts implements AutoCloseable {
                         tables.groups(),
                         tables.offsets(),
                         tables.offsetFile(),
-                        deliveries::progress));
+                        deliveries::progress,
+                        deliveries.timers()::delivered));
     }
 
     LockKeeper lockKeeper() {

@@ -79,12 +79,14 @@ final class MemberStore implements AutoCloseable {
                 open();
             }
             if (isSynchronous || isIncomplete || store.mayHaveLostMessages()) {
+                CatchUp catchUp = new CatchUp(config.identity(), store, machine);
+                if (store.offsets().max() == 0 && !isIncomplete) {
+                    catchUp.requireEmptySlaves(members);
+                }
                 store.follow();
                 store.start();
-                new CatchUp(config.identity(), store, machine)
-                        .run(
-                                members,
-                                isSynchronous && isIncomplete ? SLAVES_TIMEOUT : Duration.ZERO);
+                catchUp.run(
+                        members, isSynchronous && isIncomplete ? SLAVES_TIMEOUT : Duration.ZERO);
                 applyAll();
             }
         }

@@ -11,6 +11,7 @@ import io.apogeemq.broker.replication.TableCopies;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
+import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.store.MessageStore;
 import java.util.Optional;
 
@@ -73,7 +74,8 @@ final class SlaveParts implements AutoCloseable {
                                 tables.groups(),
                                 tables.offsets(),
                                 tables.offsetFile(),
-                                tableCopies::delayOffsets),
+                                tableCopies::delayOffsets,
+                                () -> ReplicaTables.Timers.NONE),
                         timers,
                         config.identity().brokerId() == 0);
     }

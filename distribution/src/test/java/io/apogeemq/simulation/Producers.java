@@ -42,7 +42,12 @@ final class Producers {
         PLAIN,
         DELAYED,
         TIMED,
-        HALF
+        COMMITTED,
+        ROLLED_BACK;
+
+        boolean isHalf() {
+            return this == COMMITTED || this == ROLLED_BACK;
+        }
     }
 
     private final Timeline time;
@@ -79,6 +84,10 @@ final class Producers {
 
     long lastSuccessAt() {
         return lastSuccessAt;
+    }
+
+    static boolean isRolledBack(String name) {
+        return name.startsWith("R");
     }
 
     private void heartbeat() {
@@ -126,11 +135,12 @@ final class Producers {
                                     Map.of(
                                             "TIMER_DELAY_MS",
                                             Integer.toString(time.random().nextInt(1, 2000)));
-                            case HALF -> Map.of("TRAN_MSG", "true", "PGROUP", GROUP);
+                            case COMMITTED, ROLLED_BACK ->
+                                    Map.of("TRAN_MSG", "true", "PGROUP", GROUP);
                         });
         MessageProperties.Builder all = MessageProperties.builder().put("UNIQ_KEY", name);
         properties.forEach(all::put);
-        int sysFlag = kind == Kind.HALF ? TransactionType.PREPARED.bits() : 0;
+        int sysFlag = kind.isHalf() ? TransactionType.PREPARED.bits() : 0;
         SendMessageRequestHeader header =
                 new SendMessageRequestHeader(
                         GROUP,
@@ -159,11 +169,10 @@ final class Producers {
         log.info("acknowledged {} by={} at={}", name, broker, physicalOffset);
         lastSuccessAt = Math.max(lastSuccessAt, sentAt);
         promises.acknowledged(name, physicalOffset, sentAt);
-        if (kind == Kind.HALF) {
-            RemotingCommand commit =
-                    commit(receipt.requireLong("queueOffset"), physicalOffset, name, false);
-            process.after(
-                    time.upTo(Timeline.SECOND), () -> client.oneway(broker.address(), commit));
+        if (kind.isHalf()) {
+            RemotingCommand end =
+                    end(receipt.requireLong("queueOffset"), physicalOffset, name, false);
+            process.after(time.upTo(Timeline.SECOND), () -> client.oneway(broker.address(), end));
         }
     }
 
@@ -171,14 +180,14 @@ final class Producers {
         HeaderFields half = request.fields();
         reply.connection()
                 .oneway(
-                        commit(
+                        end(
                                 half.requireLong("tranStateTableOffset"),
                                 half.requireLong("commitLogOffset"),
                                 half.requireString("msgId"),
                                 true));
     }
 
-    private static RemotingCommand commit(
+    private static RemotingCommand end(
             long queueOffset, long physicalOffset, String name, boolean isChecked) {
         return RemotingCommand.request(
                 RequestCode.END_TRANSACTION,
@@ -187,7 +196,9 @@ final class Producers {
                         GROUP,
                         queueOffset,
                         physicalOffset,
-                        EndTransactionRequestHeader.COMMIT,
+                        isRolledBack(name)
+                                ? EndTransactionRequestHeader.ROLLBACK
+                                : EndTransactionRequestHeader.COMMIT,
                         isChecked,
                         name,
                         name));

@@ -139,7 +139,7 @@ final class Promises {
     }
 
     void checkAll() {
-        if (keepers.stream().allMatch(BrokerHost::mayLackMessages)) {
+        if (!keepers.isEmpty() && keepers.stream().allMatch(BrokerHost::mayLackMessages)) {
             makeVoid();
         }
         promises.forEach(this::check);

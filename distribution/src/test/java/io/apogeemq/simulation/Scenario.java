@@ -98,9 +98,23 @@ final class Scenario {
         log.info("the faults are over");
         long healedAt = time.now();
         await(() -> outage(healedAt));
+        if (layout.isElected() && layout.isSyncFlush() && time.oneIn(4)) {
+            hangDiskOfMaster();
+        }
         producers.stop();
         await(this::difference);
         promises.checkAll();
+    }
+
+    /** A fault that does not end by itself: another broker has to lead. */
+    private void hangDiskOfMaster() {
+        BrokerHost master = promises.master();
+        master.process().stall("flush", 10 * RECOVERY_TIME);
+        time.sleep(RECOVERY_TIME);
+        await(() -> promises.master() == master ? "a master whose disk hangs stays" : "");
+        master.kill(0);
+        long restartedAt = time.now();
+        await(() -> outage(restartedAt));
     }
 
     private void watchEpochs() {
@@ -129,9 +143,14 @@ final class Scenario {
         Set<String> stored = new HashSet<>();
         List<String> doubled = queue.stream().filter(name -> !stored.add(name)).toList();
         List<String> lost =
-                promises.names().stream().filter(name -> !stored.contains(name)).toList();
+                promises.names().stream()
+                        .filter(name -> !stored.contains(name) && !Producers.isRolledBack(name))
+                        .toList();
         List<String> skipped =
                 queue.stream().filter(name -> !reader.received().contains(name)).toList();
+        time.check(
+                queue.stream().noneMatch(Producers::isRolledBack),
+                () -> "a message that was rolled back is delivered");
         if (!doubled.isEmpty() || !lost.isEmpty() || !skipped.isEmpty()) {
             return "doubled " + doubled + ", lost " + lost + ", skipped " + skipped;
         }

@@ -8,7 +8,6 @@ import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.RequestRefused;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -118,19 +117,11 @@ public final class RoleChange {
             }
             return;
         }
-        Optional<String> running = master.get().filter(this::acceptsConnections);
+        Optional<String> running =
+                master.get().filter(address -> machine.isAccepted(address, PROBE_TIMEOUT));
         if (running.isPresent()) {
             throw refused(
                     "master '" + running.get() + "' still accepts connections; stop it first");
-        }
-    }
-
-    private boolean acceptsConnections(String address) {
-        try {
-            machine.connect(address, PROBE_TIMEOUT).close();
-            return true;
-        } catch (IOException e) {
-            return false; // also without an answer: its machine may be gone for good
         }
     }
 

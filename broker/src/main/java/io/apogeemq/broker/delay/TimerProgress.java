@@ -4,12 +4,14 @@ import io.apogeemq.broker.copy.SourceRecord;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.remoting.protocol.timer.TimerCheckpoint;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.read.TimeBoundary;
 import io.apogeemq.store.timer.ClosedTimers;
+import io.apogeemq.store.timer.Delivered;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -26,6 +28,7 @@ public final class TimerProgress {
     private final MessageStore store;
     private final ClosedTimers file;
     private volatile Optional<byte[]> saved; // written by: ha-tables
+    private ReplicaTables.Timers copied = ReplicaTables.Timers.NONE; // confined to ha-tables
 
     public TimerProgress(MessageStore store) {
         this.store = store;
@@ -45,12 +48,21 @@ public final class TimerProgress {
     public void copy(byte[] progress, long logEnd) throws IOException {
         TimerCheckpoint master = TimerCheckpoint.read(progress);
         if (master.queueOffset() > 0) {
+            long recordsBelow = Math.min(logEnd, Timers.offsetOf(master.queueOffset(), store));
             file.markDelivered(
-                    Math.min(logEnd, Timers.offsetOf(master.queueOffset(), store)),
-                    certainBefore(master.second()),
-                    logEnd);
+                    new Delivered(recordsBelow, certainBefore(master.second()), logEnd), logEnd);
         }
         saved = Optional.of(progress);
+    }
+
+    /** Saves the progress of a master of ours; without it the next one would read the whole log. */
+    public void copy(ReplicaTables.Timers master, long logEnd) throws IOException {
+        if (master.recordsBelow() > 0 && !master.equals(copied)) {
+            file.markDelivered(
+                    new Delivered(master.recordsBelow(), master.second(), master.copiesFrom()),
+                    logEnd);
+            copied = master;
+        }
     }
 
     /**

@@ -6,12 +6,14 @@ import io.apogeemq.broker.copy.SourceRecord;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
+import io.apogeemq.store.timer.Delivered;
 import io.apogeemq.store.timer.TimerConfig;
 import io.apogeemq.store.timer.TimerStore;
 import java.io.IOException;
@@ -333,6 +335,12 @@ public final class Timers implements TimedWork, AutoCloseable {
     }
 
     // ---- numbers
+
+    /** For slaves. Any thread. */
+    public ReplicaTables.Timers delivered() {
+        Delivered now = timers.delivered();
+        return new ReplicaTables.Timers(now.recordsBelow(), now.second(), now.copiesFrom());
+    }
 
     /** Looks at the timers on their thread. */
     interface Look<T> {

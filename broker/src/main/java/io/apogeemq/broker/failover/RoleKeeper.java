@@ -113,6 +113,7 @@ public final class RoleKeeper implements AutoCloseable {
         this.config = config;
         this.broker = broker;
         this.clock = machine.clock();
+        this.leaseFromNanos = clock.nanoTime() - config.leaseNanos();
         this.client = machine.client();
         this.controller = new ControllerClient(client, config.controllers(), clock);
         this.membership =
@@ -197,7 +198,11 @@ public final class RoleKeeper implements AutoCloseable {
         Decision now = answered.isPresent() ? answered.get() : elect();
         requireOurs(now.master());
         if (now.master().masterBrokerId() == id) {
-            leaseFromNanos = sent;
+            if (answered.isPresent()) { // other answers are given also while an election runs
+                leaseFromNanos = sent;
+            } else if (now.master().masterEpoch() != leadingEpoch) {
+                wake();
+            }
             lead(now.master(), now.inSync());
         } else {
             leadingEpoch = 0;

@@ -4,6 +4,9 @@ import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.failover.Master;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.common.error.ErrorCategory;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.store.MessageStore;
 import java.io.IOException;
@@ -22,6 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CatchUp {
     private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration RETRY = Duration.ofMillis(200);
 
     private final BrokerIdentity identity;
@@ -38,8 +42,10 @@ public final class CatchUp {
      * Fetches what the slaves have more than this broker. The store must not accept messages yet.
      *
      * @param patience how long to wait for slaves: after a power cut they may start later
+     * @throws MqException if this broker must not be the master
      */
     public void run(GroupMembers members, Duration patience) {
+        members.master().ifPresent(this::requireStopped);
         Clock clock = machine.clock();
         long deadline = clock.nanoTime() + patience.toNanos();
         long before = store.offsets().max();
@@ -60,6 +66,46 @@ public final class CatchUp {
             log.warn(
                     "the end of the log was lost, and is fetched from a slave bytes={}",
                     store.offsets().max() - before);
+        }
+    }
+
+    private void requireStopped(Master other) {
+        if (machine.isAccepted(other.address(), PROBE_TIMEOUT)) {
+            throw new MqException(
+                    ErrorCategory.CALLER,
+                    "broker '"
+                            + other.address()
+                            + "' is the master of '"
+                            + identity.brokerName()
+                            + "': start this one with brokerRole=SLAVE and a brokerId above 0");
+        }
+    }
+
+    /**
+     * A master without its store could fetch the log, but its empty tables would replace those of the slaves.
+     *
+     * @throws MqException if a slave has messages
+     */
+    public void requireEmptySlaves(GroupMembers members) {
+        for (String slave : members.slaves()) {
+            if (hasMessages(slave)) {
+                throw new MqException(
+                        ErrorCategory.CALLER,
+                        "this master has no messages, but its slave '"
+                                + slave
+                                + "' has: make that one the master, and start this one as its slave");
+            }
+        }
+    }
+
+    private boolean hasMessages(String slave) {
+        try (Caller client = machine.client()) {
+            return PeerMaster.LogRange.of(
+                                    new BrokerCalls(client, PROBE_TIMEOUT, machine.clock()), slave)
+                            .end()
+                    > 0;
+        } catch (IOException e) {
+            return false; // it won't follow a master that has none of its messages
         }
     }
 

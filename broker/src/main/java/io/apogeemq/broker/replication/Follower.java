@@ -142,6 +142,7 @@ public final class Follower implements AutoCloseable {
             // At once if the master only dropped it, but not if e.g. our disk is full.
             if (clock.nanoTime() - connectedNanos > RETRY.toNanos()) {
                 isHurried = true;
+                lastProblem = "";
             }
         }
     }
@@ -173,10 +174,10 @@ public final class Follower implements AutoCloseable {
         } else if (result instanceof LogComparison.Result.Foreign foreign) {
             throw new IOException("can't follow master '" + from + "': " + foreign.why());
         } else if (result instanceof LogComparison.Result.Follow follow) {
+            store.retention().followMaster(follow.logStart()); // a full disk takes nothing before
             masterEndAtStart = follow.logEnd();
             stream = link.connect(follow);
             connectedNanos = clock.nanoTime();
-            lastProblem = "";
             state = new State("following", Optional.of(from));
             lastChange.note("connected to master " + from);
             log.info("following the master master={} from={}", from, store.offsets().max());

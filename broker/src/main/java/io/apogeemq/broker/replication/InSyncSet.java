@@ -8,7 +8,6 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageStore;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -160,20 +159,13 @@ final class InSyncSet implements Replicas, Slaves {
         this.hasEnded = hasEnded;
         this.clock = clock;
         this.lastChange = new LastChange(clock, "became the master: " + leadership.reason());
-        leadership.others().forEach(id -> lost.put(id, new Lost("", clock.nanoTime())));
+
         grant(leadership.others());
     }
 
-    /**
-     * RocketMQ's slaves have no id here, so a controller can't count them.
-     *
-     * @throws IOException if a controller elects the master
-     */
-    void requirePeersAllowed() throws IOException {
-        if (leadership.isElected()) {
-            throw new IOException(
-                    "it does not speak the protocol of ApogeeMQ, which elected masters need");
-        }
+    /** The other members can connect from now on, and have the silence limit to do so. */
+    void open() {
+        update(() -> held.forEach(id -> lost.put(id, new Lost("", clock.nanoTime()))));
     }
 
     /**

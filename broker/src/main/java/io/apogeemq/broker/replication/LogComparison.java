@@ -32,9 +32,11 @@ final class LogComparison {
         /**
          * The logs are equal: follow from the end on.
          *
+         * @param logStart of the master
          * @param logEnd of the master
          */
-        record Follow(String haAddress, long ticket, long logEnd) implements Result {}
+        record Follow(String haAddress, long ticket, long logStart, long logEnd)
+                implements Result {}
 
         /** The log is only equal up to this offset. */
         record Truncate(long logEnd) implements Result {}
@@ -74,7 +76,8 @@ final class LogComparison {
                             + "': set mappedFileSizeCommitLog to the master's value");
         }
         if (answer.ticket() != AttachReplicaResponseHeader.NO_TICKET) {
-            return new Result.Follow(answer.haAddress(), answer.ticket(), answer.logEnd());
+            return new Result.Follow(
+                    answer.haAddress(), answer.ticket(), answer.logStart(), answer.logEnd());
         }
         if (marks.isEmpty()) {
             return new Result.BeginAt(answer.logStart());
@@ -111,9 +114,7 @@ final class LogComparison {
 
     private static Result foreign() {
         return new Result.Foreign(
-                "it has none of our messages: this store belongs to another broker, or the master has"
-                        + " deleted what we still have. To copy everything again, stop this slave,"
-                        + " delete its store directory, and start it");
+                "it has none of our messages. If the master has lost its store, make this slave the master. If this store is another broker's, or older than all that the master keeps: stop this slave, delete its store, and start it");
     }
 
     private List<RecordMark> marksAtGrowingDistance() {

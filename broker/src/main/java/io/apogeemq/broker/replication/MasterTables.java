@@ -37,6 +37,7 @@ public final class MasterTables {
     private final ConsumerOffsets offsets;
     private final OffsetFile offsetFile;
     private final Supplier<DelayOffsetTable> delayOffsets;
+    private final Supplier<ReplicaTables.Timers> timers;
 
     /**
      * @param delayOffsets how far delayed messages are delivered
@@ -47,13 +48,15 @@ public final class MasterTables {
             GroupConfigs groups,
             ConsumerOffsets offsets,
             OffsetFile offsetFile,
-            Supplier<DelayOffsetTable> delayOffsets) {
+            Supplier<DelayOffsetTable> delayOffsets,
+            Supplier<ReplicaTables.Timers> timers) {
         this.store = store;
         this.topics = topics;
         this.groups = groups;
         this.offsets = offsets;
         this.offsetFile = offsetFile;
         this.delayOffsets = delayOffsets;
+        this.timers = timers;
     }
 
     /** Handles COPY_TABLES. */
@@ -67,6 +70,7 @@ public final class MasterTables {
                 changed(offsets.snapshot(), t -> t.dataVersion(), known.consumerOffsets());
         Optional<DelayOffsetTable> changedDelays =
                 changed(delayOffsets.get(), t -> t.dataVersion(), known.delayOffsets());
+        ReplicaTables.Timers delivered = timers.get();
         var deleted = store.deletedTopics();
         Map<String, SortedMap<Integer, Long>> next = known.isFirst() ? nextOffsets() : Map.of();
         answer(
@@ -79,7 +83,8 @@ public final class MasterTables {
                         changedTopics,
                         changedGroups,
                         changedOffsets,
-                        changedDelays));
+                        changedDelays,
+                        delivered));
     }
 
     /** Of queues without messages: a replica can't learn them from the log. */

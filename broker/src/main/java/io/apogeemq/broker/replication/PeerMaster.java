@@ -65,6 +65,9 @@ final class PeerMaster implements LogComparison.Master {
                                 RequestCode.VIEW_MESSAGE_BY_ID,
                                 new ViewMessageRequestHeader("", mark.physicalOffset())));
         try {
+            if (response.code() == ResponseCode.SYSTEM_BUSY) { // a wrong "no" would cut the log
+                throw new IOException("broker '" + address + "' is busy: " + response.remark());
+            }
             if (response.code() != ResponseCode.SUCCESS) {
                 return false;
             }

@@ -56,7 +56,8 @@ final class PeerTables {
                 unless(!known.isFirst() && topics.dataVersion().equals(known.topics()), topics),
                 unless(!known.isFirst() && groups.dataVersion().equals(known.groups()), groups),
                 Optional.of(offsets),
-                Optional.of(delays));
+                Optional.of(delays),
+                ReplicaTables.Timers.NONE);
     }
 
     /** Of queues whose messages have all expired: a replica can't learn them from the log. */

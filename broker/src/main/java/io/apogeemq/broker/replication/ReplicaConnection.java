@@ -161,7 +161,7 @@ final class ReplicaConnection implements AutoCloseable {
             begin(attached.id(), attached.address(), attached.from());
         } else {
             received.getLong();
-            replicas.requirePeersAllowed();
+            tickets.waive();
             begin(InSyncSet.UNKNOWN_ID, link.peer(), startForPeer(first));
         }
     }

@@ -48,12 +48,12 @@ public final class Replication implements AutoCloseable {
     private final Machine machine;
     private final int epoch;
     private final Optional<LogEpochs> epochs;
-    private final Tickets tickets = new Tickets();
+    private final Tickets tickets;
     private final InSyncSet inSync;
     private final Supplier<List<String>> slaves;
     private final Set<ReplicaConnection> connections = new CopyOnWriteArraySet<>();
     private final Loop acceptor;
-    private Link.Port server; // written before the acceptor starts
+    private volatile Link.Port server; // null until started
 
     /** @param slaves addresses of the registered ones; may wait for the network */
     public Replication(
@@ -70,6 +70,7 @@ public final class Replication implements AutoCloseable {
         this.machine = machine;
         this.epoch = leadership.epoch();
         this.epochs = epochs;
+        this.tickets = new Tickets(epochs.isPresent());
         this.inSync =
                 new InSyncSet(
                         config,
@@ -91,7 +92,7 @@ public final class Replication implements AutoCloseable {
 
     /** The slaves, if this is the master of an epoch. */
     public Optional<Slaves> slaves(int ofEpoch) {
-        return ofEpoch == epoch ? Optional.of(inSync) : Optional.empty();
+        return ofEpoch == epoch && server != null ? Optional.of(inSync) : Optional.empty();
     }
 
     /** For acknowledgements. */
@@ -101,6 +102,7 @@ public final class Replication implements AutoCloseable {
 
     /** Listens for replicas. */
     public void start(String bindAddress) {
+        inSync.open();
         try {
             server = machine.listen(bindAddress, identity.haPort());
         } catch (IOException e) {

@@ -46,12 +46,14 @@ public final class TableCopies implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    private static final Duration LOG_TIMEOUT =
+            Duration.ofHours(1); // newer tables would wait longer
     private static final Duration LINK_CHECK = Duration.ofMillis(50);
 
     /** Large tables are copied less often: each byte is worth so long a pause. */
     private static final long NANOS_PER_BYTE = 500;
 
-    /** The timers come from RocketMQ's master only. */
+    /** RocketMQ's master tells the progress of its timers apart from the tables. */
     private record Fetched(ReplicaTables tables, Optional<byte[]> timers) {}
 
     private final MessageStore store;
@@ -131,11 +133,13 @@ public final class TableCopies implements AutoCloseable {
         try {
             Fetched fetched = fetch(link);
             ReplicaTables tables = fetched.tables();
+            store.retention().followMaster(tables.logStart());
             awaitLog(link, tables.logEnd());
             apply(tables);
             if (fetched.timers().isPresent()) {
                 timers.copy(fetched.timers().get(), tables.logEnd());
             }
+            timers.copy(tables.timers(), tables.logEnd());
             changes.caughtUp();
             copiedOver = link;
             isFailing = false;
@@ -195,8 +199,9 @@ public final class TableCopies implements AutoCloseable {
     /** Over another link other records may come for the same offsets. */
     private void awaitLog(MasterLink link, long logEnd) throws IOException {
         clock.await(
-                CompletableFuture.anyOf(store.dispatched().reach(logEnd), link.closed()), TIMEOUT);
-        clock.await(CompletableFuture.anyOf(store.flush(), link.closed()), TIMEOUT);
+                CompletableFuture.anyOf(store.dispatched().reach(logEnd), link.closed()),
+                LOG_TIMEOUT);
+        clock.await(CompletableFuture.anyOf(store.flush(), link.closed()), LOG_TIMEOUT);
         if (link.closed().isDone()) {
             throw new IOException("the connection to the master ended");
         }
@@ -204,7 +209,6 @@ public final class TableCopies implements AutoCloseable {
 
     private void apply(ReplicaTables tables) {
         raiseNextOffsets(tables.nextOffsets());
-        store.retention().followMaster(tables.logStart());
 
         Map<String, Long> deleted = store.deletedTopics();
         tables.deletedTopics()

@@ -14,6 +14,7 @@ import java.util.Map;
 final class Tickets {
     private static final int MAX_OPEN = 64;
 
+    private final boolean areRequired;
     private final SecureRandom random = new SecureRandom();
     private final Map<Long, Attached> open = new LinkedHashMap<>(); // guarded by this
 
@@ -24,6 +25,19 @@ final class Tickets {
      * @param from its log is equal to ours up to there
      */
     record Attached(long id, String address, long from) {}
+
+    /** @param areRequired with a controller, which can't count RocketMQ's slaves: they have no id here */
+    Tickets(boolean areRequired) {
+        this.areRequired = areRequired;
+    }
+
+    /** @throws IOException unless replicas without a ticket may follow */
+    void waive() throws IOException {
+        if (areRequired) {
+            throw new IOException(
+                    "it does not speak the protocol of ApogeeMQ, which elected masters need");
+        }
+    }
 
     /** Issues a ticket; the oldest unused one expires if there are too many. */
     synchronized long issue(Attached attached) {

@@ -132,6 +132,8 @@ class InSyncSetTest {
     @Test
     void anElectedMasterWaitsForLostMembersUntilTheControllerAgrees() {
         InSyncSet set = elected(Set.of(2L));
+        clock.advance(Duration.ofMinutes(1)); // a slow takeover
+        set.open();
         long before = store.confirmed().value();
         long end = append();
         assertEquals(before, store.confirmed().value());

@@ -3,10 +3,13 @@ package io.apogeemq.e2e.replication;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendStatus;
+import io.apogeemq.common.error.MqException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -109,6 +112,28 @@ class MasterAndSlaveTest {
         Collections.sort(kept);
 
         assertEquals(kept, traffic.consume(200));
+    }
+
+    @Test
+    void aMasterThatHasLostItsStoreDoesNotStart() throws Exception {
+        BrokerServer master = group.startMaster("a");
+        group.startSlave("b", 1);
+        awaitInSync(master, 1);
+        traffic.send(0, 10);
+
+        group.stop("a");
+        MqException refusal = assertThrows(MqException.class, () -> group.startMaster("empty"));
+
+        assertTrue(refusal.getMessage().contains("make that one the master"), refusal.getMessage());
+    }
+
+    @Test
+    void aSecondSynchronousMasterDoesNotStart() {
+        BrokerServer master = group.startMaster("a");
+
+        MqException refusal = assertThrows(MqException.class, () -> group.startMaster("b"));
+
+        assertTrue(refusal.getMessage().contains(master.address()), refusal.getMessage());
     }
 
     private void awaitInSync(BrokerServer master, int replicas) {

@@ -166,12 +166,11 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
     /** Elects the broker that an operator has chosen. Blocks while ports are checked. */
     CompletableFuture<Answer> elect(BrokerGroup group, long wanted) {
         SortedSet<Long> stopped = new TreeSet<>();
-        if (!group.inSync().contains(wanted)) {
-            for (long id : group.inSync()) {
-                String address = group.address(id);
-                if (heartbeats.checkEnd(group.name(), id, () -> probe.isRefused(address))) {
-                    stopped.add(id);
-                }
+
+        for (long id : group.inSync()) {
+            String address = group.address(id);
+            if (heartbeats.checkEnd(group.name(), id, () -> probe.isRefused(address))) {
+                stopped.add(id);
             }
         }
         begin(group.name());

@@ -54,6 +54,16 @@ public interface Machine extends Loops {
      */
     Link connect(String address, Duration timeout) throws IOException;
 
+    /** Whether a port accepts connections. Blocks. */
+    default boolean isAccepted(String address, Duration timeout) {
+        try {
+            connect(address, timeout).close();
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** Whether a port refuses connections: then its process has ended. Blocks. */
     default boolean isRefused(String address, Duration timeout) {
         try {

@@ -28,14 +28,15 @@ public final class ClosedTimers {
     }
 
     /**
-     * Saves that another broker has delivered the timers below a physical offset that were due before
-     * a second. The next {@link TimerStore} takes all others in from the timer topic.
+     * Saves that another broker has delivered these timers.
+     * The next {@link TimerStore} takes all others in from the timer topic.
      *
      * @param logEnd the log is flushed up to here, with all those deliveries
      */
-    public void markDelivered(long recordsBelow, long second, long logEnd) throws IOException {
-        Delivered delivered = new Delivered(recordsBelow, second, logEnd);
-        TimerCheck check = new TimerCheck(true, second, 0, 0, 0, delivered, 0, logEnd, 0, 0, 0);
+    public void markDelivered(Delivered delivered, long logEnd) throws IOException {
+
+        TimerCheck check =
+                new TimerCheck(true, delivered.second(), 0, 0, 0, delivered, 0, logEnd, 0, 0, 0);
         checkFile.replace(check.toBytes(clock.millis()));
     }
 }

@@ -11,7 +11,7 @@ package io.apogeemq.store.timer;
  * @param second in seconds since 1970
  * @param copiesFrom physical offset
  */
-record Delivered(long recordsBelow, long second, long copiesFrom) {
+public record Delivered(long recordsBelow, long second, long copiesFrom) {
 
     /** Nothing is known: all timers and copies in the log have to be read. */
     static final Delivered NOTHING = new Delivered(0, 0, 0);

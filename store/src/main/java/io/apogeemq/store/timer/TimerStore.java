@@ -68,7 +68,7 @@ public final class TimerStore implements AutoCloseable {
     private long second; // all slots before it are empty
     private long queueOffset; // of the next timer to take in
     private long writtenBelow; // end of the timer topic when the files were opened
-    private Delivered delivered = Delivered.NOTHING;
+    private volatile Delivered delivered = Delivered.NOTHING; // any thread reads
     private long takenInBelow; // physical offset behind the last timer that was taken in
     private long unsettledUntil; // up to here, slots don't tell which timers are delivered
     private boolean isWheelFileOutdated; // as a whole
@@ -567,6 +567,11 @@ public final class TimerStore implements AutoCloseable {
     /** Physical offset from which a start looks for copies of timers that were not counted. */
     public long copiesFrom() {
         return delivered.copiesFrom();
+    }
+
+    /** What is delivered for sure, with the log as it is now. Any thread may ask. */
+    public Delivered delivered() {
+        return delivered;
     }
 
     /** Closes the files without flushing. */

@@ -135,9 +135,14 @@ public record ElectMaster(
         return brokers.stream().filter(it -> it.condition() == Condition.READY).toList();
     }
 
-    /** Logs with epochs had a master, so it is this controller that has lost its data. */
+    /**
+     * Logs with epochs or messages had a master that this controller does not know. RocketMQ's brokers
+     * expect to lead with their messages if they come first.
+     */
     private static boolean isNew(List<LiveMember> members) {
-        return members.stream().allMatch(it -> it.epoch() <= 0);
+        return members.stream()
+                .allMatch(
+                        it -> it.epoch() <= 0 && (it.maxOffset() <= 0 || !it.waitsForInSyncSet()));
     }
 
     private BrokerGroup lead(LiveMember best, BrokerGroup group, List<LiveMember> members) {

@@ -10,10 +10,12 @@ import static io.apogeemq.namesrv.controller.model.Brokers.name;
 import static io.apogeemq.namesrv.controller.model.Brokers.ours;
 import static io.apogeemq.namesrv.controller.model.Brokers.registered;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.namesrv.controller.model.LiveMember.Condition;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -159,5 +161,16 @@ class ElectionTest {
         Decision decision = state.apply(command);
         assertEquals(code, decision.answer().code(), decision.answer().toString());
         assertEquals(state, decision.state());
+    }
+
+    @Test
+    void theFirstMasterOfBrokersWithMessagesIsChosenByAnOperator() {
+        ControllerState state = Brokers.registered(2);
+        List<LiveMember> formerSlave = List.of(Brokers.ours(1, 0, 500));
+
+        assertFalse(state.apply(Brokers.elect(formerSlave)).answer().isSuccess());
+        assertEquals(
+                ElectionReason.FORCED,
+                Brokers.group(state.apply(Brokers.name(1, formerSlave)).state()).reason());
     }
 }

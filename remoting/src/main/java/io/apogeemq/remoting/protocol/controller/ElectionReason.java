@@ -5,10 +5,10 @@ import java.util.Arrays;
 /** Why a master was elected. Only ApogeeMQ's controller tells it, by the name of the constant. */
 public enum ElectionReason {
     UNKNOWN("the controller names no reason", false),
-    FIRST("it is the first master", false),
+    FIRST("it is the first master", true),
     MASTER_FAILED("the last master ended or was silent", true),
     MASTER_RESTARTED("the last master was started again or removed", true),
-    MASTER_LEFT("the store of the last master failed", true),
+    MASTER_LEFT("the store of the last master failed or hung", true),
     OPERATOR("an operator chose it", true),
     FORCED("an operator chose it, though it may lack messages", false),
     UNCLEAN("no member of the in-sync set could lead; it may lack messages", false),

@@ -34,8 +34,33 @@ public record ReplicaTables(
         Optional<TopicConfigTable> topics,
         Optional<SubscriptionGroupTable> groups,
         Optional<ConsumerOffsetTable> consumerOffsets,
-        Optional<DelayOffsetTable> delayOffsets)
+        Optional<DelayOffsetTable> delayOffsets,
+        Timers timers)
         implements JsonBody {
+
+    /**
+     * Timers below a physical offset that were due before a second are delivered. The copies of all others
+     * lie from another physical offset on.
+     */
+    public record Timers(long recordsBelow, long second, long copiesFrom) implements JsonBody {
+        public static final Timers NONE = new Timers(0, 0, 0);
+
+        static Timers read(JsonObject in) {
+            return new Timers(
+                    in.longOr("recordsBelow", 0),
+                    in.longOr("second", 0),
+                    in.longOr("copiesFrom", 0));
+        }
+
+        @Override
+        public void write(JsonOut out) {
+            out.beginObject()
+                    .member("recordsBelow", recordsBelow)
+                    .member("second", second)
+                    .member("copiesFrom", copiesFrom)
+                    .endObject();
+        }
+    }
 
     public ReplicaTables {
 
@@ -58,7 +83,8 @@ public record ReplicaTables(
                 read(in, "topics", TopicConfigTable::read),
                 read(in, "groups", SubscriptionGroupTable::read),
                 read(in, "consumerOffsets", ConsumerOffsetTable::read),
-                read(in, "delayOffsets", DelayOffsetTable::read));
+                read(in, "delayOffsets", DelayOffsetTable::read),
+                Timers.read(in.objectOrEmpty("timers")));
     }
 
     private static SortedMap<Integer, Long> readOffsets(JsonValue in) {
@@ -81,7 +107,7 @@ public record ReplicaTables(
         groups.ifPresent(table -> out.member("groups", table));
         consumerOffsets.ifPresent(table -> out.member("consumerOffsets", table));
         delayOffsets.ifPresent(table -> out.member("delayOffsets", table));
-        out.endObject();
+        out.member("timers", timers).endObject();
     }
 
     private static void write(JsonOut out, String topic, SortedMap<Integer, Long> queues) {
