@@ -5,7 +5,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Encodes the body of a batch send, one message after the other; see {@link BatchDecoder} for the
@@ -50,9 +49,7 @@ public final class BatchEncoder {
         BatchEncoder encoder = new BatchEncoder(256 * messages.size());
         for (Message message : messages) {
             encoder.begin(message.flag(), message.body());
-            for (Map.Entry<String, String> property : message.properties().asMap().entrySet()) {
-                encoder.property(property.getKey(), property.getValue());
-            }
+            message.properties().forEach(encoder::property);
             encoder.end();
         }
         return Arrays.copyOf(encoder.bytes, encoder.length);
@@ -110,20 +107,22 @@ public final class BatchEncoder {
     }
 
     private void putText(String text) {
-        int start = position;
-        if (text.length() > MAX_LOOP_CHARS) {
-            putUtf8(text);
-            return;
-        }
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c >= 0x80) {
-                position = start;
-                putUtf8(text);
+        int chars = text.length();
+        if (chars <= MAX_LOOP_CHARS) {
+            byte[] to = bytes;
+            int start = position;
+            int bits = 0;
+            for (int i = 0; i < chars; i++) {
+                char c = text.charAt(i);
+                bits |= c;
+                to[start + i] = (byte) c;
+            }
+            if (bits < 0x80) {
+                position = start + chars;
                 return;
             }
-            bytes[position++] = (byte) c;
         }
+        putUtf8(text);
     }
 
     private void putUtf8(String text) {

@@ -3,6 +3,7 @@ package io.apogeemq.common.message;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -21,6 +22,8 @@ import java.util.function.Predicate;
  * 0x01, or with an empty name or value are skipped; the last of equal names wins. Encoding always
  * ends with 0x02. Source: wire spec, "Message properties text".
  *
+ * <p>Messages have few properties, so names and values alternate in one array, which is searched.
+ *
  * <p>Threads: immutable. Errors: {@link IllegalArgumentException} for a name or value that cannot
  * be encoded.
  */
@@ -31,19 +34,19 @@ public final class MessageProperties {
     /** Maximum length of the encoded properties of a record. */
     public static final int MAX_BYTES = Short.MAX_VALUE;
 
-    /** A hash map, since looking into {@code Map.of()} costs a division. */
-    public static final MessageProperties EMPTY = new MessageProperties(new LinkedHashMap<>());
+    public static final MessageProperties EMPTY = new MessageProperties(new String[0]);
 
     private static final int MIN_ENTRY_LENGTH = 3;
+    private static final int ABSENT = -1;
 
-    private final Map<String, String> given; // null: still to be parsed from the text
+    private final String[] given; // null: still to be parsed from the text
     private final byte[] text; // null: not needed
     private final int textStart;
     private final int textBytes;
-    private volatile Map<String, String> parsed; // null until needed
+    private volatile String[] parsed; // null until needed
 
-    private MessageProperties(Map<String, String> values) {
-        this.given = values;
+    private MessageProperties(String[] entries) {
+        this.given = entries;
         this.text = null;
         this.textStart = 0;
         this.textBytes = 0;
@@ -62,11 +65,11 @@ public final class MessageProperties {
 
     /** Parses the text form; never fails. */
     public static MessageProperties parse(String text) {
-        return text.isEmpty() ? EMPTY : new MessageProperties(valuesOf(text));
+        return text.isEmpty() ? EMPTY : new MessageProperties(entriesOf(text));
     }
 
-    private static Map<String, String> valuesOf(String text) {
-        Map<String, String> values = new LinkedHashMap<>();
+    private static String[] entriesOf(String text) {
+        Map<String, String> values = new LinkedHashMap<>(); // a peer may send thousands
         int start = 0;
         while (start < text.length()) {
             int end = text.indexOf(VALUE_END, start);
@@ -79,7 +82,13 @@ public final class MessageProperties {
             }
             start = end + 1;
         }
-        return values;
+        String[] entries = new String[2 * values.size()];
+        int at = 0;
+        for (Map.Entry<String, String> entry : values.entrySet()) {
+            entries[at++] = entry.getKey();
+            entries[at++] = entry.getValue();
+        }
+        return entries;
     }
 
     /** Parses UTF-8 bytes; never fails, invalid sequences are replaced. */
@@ -99,40 +108,47 @@ public final class MessageProperties {
     }
 
     public Optional<String> get(String name) {
-        return Optional.ofNullable(values().get(name));
+        return Optional.ofNullable(getOr(name, null));
     }
 
     public String getOr(String name, String otherwise) {
-        String value = values().get(name);
-        return value == null ? otherwise : value;
+        String[] entries = entries();
+        int at = find(entries, name);
+        return at == ABSENT ? otherwise : entries[at + 1];
     }
 
     public boolean has(String name) {
-        return values().containsKey(name);
+        return find(entries(), name) != ABSENT;
     }
 
     public boolean isEmpty() {
-        return values().isEmpty();
+        return entries().length == 0;
     }
 
     public int size() {
-        return values().size();
+        return entries().length / 2;
     }
 
-    /** The entries in order, unmodifiable. */
+    /** An unmodifiable copy of the entries, in order. */
     public Map<String, String> asMap() {
-        return Collections.unmodifiableMap(values());
+        Map<String, String> map = new LinkedHashMap<>();
+        forEach(map::put);
+        return Collections.unmodifiableMap(map);
     }
 
     /** Calls the action for each entry, in order. */
     public void forEach(BiConsumer<String, String> action) {
-        values().forEach(action);
+        String[] entries = entries();
+        for (int at = 0; at < entries.length; at += 2) {
+            action.accept(entries[at], entries[at + 1]);
+        }
     }
 
     /** Whether one of the names is as asked for. */
     public boolean anyName(Predicate<String> condition) {
-        for (String name : values().keySet()) {
-            if (condition.test(name)) {
+        String[] entries = entries();
+        for (int at = 0; at < entries.length; at += 2) {
+            if (condition.test(entries[at])) {
                 return true;
             }
         }
@@ -142,8 +158,8 @@ public final class MessageProperties {
     /** Length of the text form in chars. */
     public int textLength() {
         int length = 0;
-        for (Map.Entry<String, String> entry : values().entrySet()) {
-            length += entry.getKey().length() + entry.getValue().length() + 2;
+        for (String nameOrValue : entries()) {
+            length += nameOrValue.length() + 1;
         }
         return length;
     }
@@ -158,11 +174,10 @@ public final class MessageProperties {
 
     /** Encodes the properties. */
     public String encode() {
-        StringBuilder text = new StringBuilder(values().size() * 32);
-        for (Map.Entry<String, String> entry : values().entrySet()) {
-            text.append(entry.getKey()).append(NAME_END);
-            text.append(entry.getValue()).append(VALUE_END);
-        }
+        StringBuilder text = new StringBuilder(textLength());
+        forEach(
+                (name, value) ->
+                        text.append(name).append(NAME_END).append(value).append(VALUE_END));
         return text.toString();
     }
 
@@ -171,47 +186,56 @@ public final class MessageProperties {
     }
 
     public static Builder builder() {
-        return new Builder(new LinkedHashMap<>());
+        return EMPTY.toBuilder();
     }
 
     public Builder toBuilder() {
-        return new Builder(new LinkedHashMap<>(values()));
+        return new Builder(entries());
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof MessageProperties that && values().equals(that.values());
+        return other instanceof MessageProperties that && asMap().equals(that.asMap());
     }
 
     @Override
     public int hashCode() {
-        return values().hashCode();
+        return asMap().hashCode();
     }
 
     @Override
     public String toString() {
-        return values().toString();
+        return asMap().toString();
     }
 
-    private Map<String, String> values() {
+    private String[] entries() {
         if (given != null) {
             return given;
         }
-        Map<String, String> values = parsed;
-        if (values == null) { // threads that get here together parse the same
-            values = valuesOf(new String(text, textStart, textBytes, StandardCharsets.UTF_8));
-            parsed = values;
+        String[] entries = parsed;
+        if (entries == null) { // threads that get here together parse the same
+            entries = entriesOf(new String(text, textStart, textBytes, StandardCharsets.UTF_8));
+            parsed = entries;
         }
-        return values;
+        return entries;
+    }
+
+    private static int find(String[] entries, String name) {
+        int hash = name.hashCode(); // strings remember it
+        for (int at = 0; at < entries.length; at += 2) {
+            if (entries[at].hashCode() == hash && entries[at].equals(name)) {
+                return at;
+            }
+        }
+        return ABSENT;
     }
 
     /** Builds properties. Threads: confined to its creator. */
     public static final class Builder {
-        private Map<String, String> collected;
-        private boolean isShared; // with properties that were built
+        private String[] entries; // never modified: shared with properties that were built
 
-        private Builder(Map<String, String> collected) {
-            this.collected = collected;
+        private Builder(String[] entries) {
+            this.entries = entries;
         }
 
         /**
@@ -231,36 +255,32 @@ public final class MessageProperties {
                                 + "' cannot be sent: name and value must not be empty or hold the"
                                 + " control characters 0x01 and 0x02");
             }
-            unshare();
-            collected.put(name, value);
+            int known = find(entries, name);
+            int at = known == ABSENT ? entries.length : known;
+            entries = Arrays.copyOf(entries, Math.max(entries.length, at + 2));
+            entries[at] = name;
+            entries[at + 1] = value;
             return this;
         }
 
-        public Builder putAll(Map<String, String> entries) {
-            entries.forEach(this::put);
+        public Builder putAll(Map<String, String> values) {
+            values.forEach(this::put);
             return this;
         }
 
         public Builder remove(String name) {
-            unshare();
-            collected.remove(name);
+            int at = find(entries, name);
+            if (at != ABSENT) {
+                String[] others = Arrays.copyOf(entries, entries.length - 2);
+                System.arraycopy(entries, at + 2, others, at, others.length - at);
+                entries = others;
+            }
             return this;
         }
 
         /** Builds the properties; the builder can be used again. */
         public MessageProperties build() {
-            if (collected.isEmpty()) {
-                return EMPTY;
-            }
-            isShared = true;
-            return new MessageProperties(collected);
-        }
-
-        private void unshare() {
-            if (isShared) {
-                collected = new LinkedHashMap<>(collected);
-                isShared = false;
-            }
+            return entries.length == 0 ? EMPTY : new MessageProperties(entries);
         }
     }
 }

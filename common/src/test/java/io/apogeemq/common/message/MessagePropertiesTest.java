@@ -106,6 +106,16 @@ class MessagePropertiesTest {
         assertTrue(first.without("a").isEmpty());
     }
 
+    @Test
+    void replacingAndRemovingKeepTheOrderOfTheOthers() {
+        MessageProperties given = MessageProperties.parse("Aa\1x\2BB\1y\2x\1z"); // equal hashes
+
+        assertEquals("Aa\1x\2BB\1new\2x\1z\2", given.with("BB", "new").encode());
+        assertEquals("Aa\1x\2x\1z\2", given.without("BB").encode());
+        assertEquals("Aa\1x\2BB\1y\2", given.without("x").encode());
+        assertEquals(given, given.without("Aa").with("Aa", "x"));
+    }
+
     @Provide
     Arbitrary<Map<String, String>> entries() {
         Arbitrary<String> text =
