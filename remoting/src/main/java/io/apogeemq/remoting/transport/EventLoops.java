@@ -22,6 +22,7 @@ import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.internal.PlatformDependent;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -117,6 +118,9 @@ public final class EventLoops implements AutoCloseable {
 
     /** Whether the calling thread is an io thread, which must not block. */
     public boolean isIoThread() {
+        if (!(Thread.currentThread() instanceof FastThreadLocalThread)) {
+            return false; // not made by our thread factory; producers ask for each message
+        }
         for (EventExecutor thread : group) {
             if (thread.inEventLoop()) {
                 return true;

@@ -26,6 +26,9 @@ final class OutboundBytes {
     /** Bodies up to this size are copied, which is cheaper than a gathering write. */
     private static final int COPIED_BODY_BYTES = 4 * 1024;
 
+    /** A larger body on the heap gets a buffer of its own, so that it is copied only once. */
+    private static final int COPIED_HEAP_BODY_BYTES = 16 * 1024;
+
     private static final int USUAL_HEAD_BYTES = 1024;
 
     /** A larger batch moves to the channel's queue, which counts towards back pressure. */
@@ -67,7 +70,9 @@ final class OutboundBytes {
     void stage(RemotingCommand command) {
         ByteBuf body = command.body();
         int bodyBytes = body.readableBytes();
-        boolean isCopied = bodyBytes <= COPIED_BODY_BYTES || !body.isDirect();
+        boolean isCopied =
+                bodyBytes <= COPIED_BODY_BYTES
+                        || (!body.isDirect() && bodyBytes <= COPIED_HEAP_BODY_BYTES);
         if (batch != null && !batch.hasRoomFor(USUAL_HEAD_BYTES + (isCopied ? bodyBytes : 0))) {
             handOver(0);
         }
@@ -102,8 +107,13 @@ final class OutboundBytes {
             if (isCopied) {
                 bytes.writeBytes(body, body.readerIndex(), body.readableBytes());
                 body.release();
-            } else {
+            } else if (body.isDirect()) {
                 batch.addBody(body);
+            } else {
+                int length = body.readableBytes();
+                ByteBuf direct = channel.alloc().directBuffer(length);
+                batch.addBody(direct.writeBytes(body, body.readerIndex(), length));
+                body.release();
             }
             isWhole = true;
         } finally {
