@@ -104,6 +104,7 @@ final class ConcurrentDelivery implements Delivery {
                     if (queue.isRetired()) {
                         return;
                     }
+                    queue.noteConsume(clock.millis());
                     Worker worker = new Worker(queue);
                     workers.add(worker);
                     try {
@@ -193,7 +194,7 @@ final class ConcurrentDelivery implements Delivery {
                 if (next.isEmpty() || queue.isRetired()) {
                     return;
                 }
-                if (queue.messages().hasUntaken()) {
+                if (!queue.isTurnTaken() && queue.messages().hasUntaken()) {
                     deliver(queue);
                 }
                 consume(next, 0, now);
@@ -206,12 +207,11 @@ final class ConcurrentDelivery implements Delivery {
 
         void consume(List<MessageExt> messages, int failures, long nowNanos) {
             Call started = new Call(messages, failures, nowNanos);
-            call.set(started);
+            call.setRelease(started);
             ConsumeResult result = listener.call(messages, failures);
             if (!call.compareAndSet(started, null)) {
                 return; // too late
             }
-            queue.noteConsume(clock.millis());
             int consumed = result.consumedOf(messages.size());
             if (consumed == messages.size()) {
                 queue.messages().finish(messages);

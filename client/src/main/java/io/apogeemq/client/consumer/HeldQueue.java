@@ -63,6 +63,10 @@ final class HeldQueue {
         return turnTaken.compareAndSet(false, true);
     }
 
+    boolean isTurnTaken() {
+        return turnTaken.get();
+    }
+
     void endTurn() {
         turnTaken.set(false);
     }

@@ -205,8 +205,9 @@ final class ProcessQueue {
     private void finish(long offset) {
         int low = 0;
         int high = used - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
+        // the first look finds it, unless a filter left gaps
+        int middle = (int) Math.max(0, Math.min(high, offset - offsets[head]));
+        for (; low <= high; middle = (low + high) >>> 1) {
             int slot = slot(middle);
             if (offsets[slot] < offset) {
                 low = middle + 1;

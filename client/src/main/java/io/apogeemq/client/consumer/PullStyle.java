@@ -12,7 +12,7 @@ record PullStyle(
         int batchMessages, int batchBytes, boolean carriesSubscription, boolean carriesProgress) {
 
     /** Maximum messages per pull; Apache's brokers send fewer. */
-    static final int DEFAULT_BATCH_MESSAGES = 256;
+    static final int DEFAULT_BATCH_MESSAGES = 1024;
 
     /** Maximum bytes per pull in the official client. */
     static final int DEFAULT_BATCH_BYTES = 256 * 1024;

@@ -343,7 +343,7 @@ public final class PushConsumer implements AutoCloseable {
         }
 
         /**
-         * Messages asked for at a time; 256, and never more than the prefetch limit. Apache's
+         * Messages asked for at a time; 1,024, and never more than the prefetch limit. Apache's
          * brokers send at most 32 unless {@code maxTransferCountOnMessageInMemory} allows more.
          */
         public Builder pullBatchSize(int messages) {

@@ -314,7 +314,7 @@ class PushConsumerTest {
         PullMessageRequestHeader first = broker.pulls.get(0);
         assertEquals(PullSysFlag.SUSPEND, first.sysFlag());
         assertEquals(15_000, first.suspendTimeoutMillis());
-        assertEquals(256, first.maxMsgNums());
+        assertEquals(1000, first.maxMsgNums());
         assertEquals(262_144, first.maxMsgBytes());
         assertEquals("TAG", first.expressionType());
         assertEquals("", first.subscription());
