@@ -24,6 +24,7 @@ public final class BenchCommand {
     private static final int DEFAULT_BODY_BYTES = 128;
     private static final int DEFAULT_CONNECTIONS = 4;
     private static final int DEFAULT_WINDOW = 64;
+    private static final int DEFAULT_CLIENT_WINDOW = 1024; // times 4: a producer's own default
     private static final int DEFAULT_BATCH = 32;
     private static final int DEFAULT_E2E_RATE = 1000;
     private static final int DEFAULT_TIMED_RATE = 10_000;
@@ -70,7 +71,8 @@ public final class BenchCommand {
                         OptionTexts.value(
                                 "w",
                                 "window",
-                                "requests in flight per connection (default 64; sync 1)"))
+                                "requests in flight per connection (default 64; sync 1; produce via"
+                                        + " client: messages, 1024)"))
                 .addOption(
                         OptionTexts.value("b", "batch", "messages per batch or pull (default 32)"))
                 .addOption(
@@ -124,16 +126,17 @@ public final class BenchCommand {
 
     private static BenchOptions parse(String nameServers, Arguments arguments) {
         Load load = oneOf(Load.class, "load", arguments.text("load").orElse("produce"));
+        Way way = oneOf(Way.class, "via", arguments.text("via").orElse("raw"));
         boolean isSingle = load == Load.SYNC || load == Load.E2E;
         return new BenchOptions(
                 load,
-                oneOf(Way.class, "via", arguments.text("via").orElse("raw")),
+                way,
                 nameServers,
                 arguments.text("topic").orElse("Bench"),
                 arguments.intOr("queues", DEFAULT_QUEUES, 1, MAX_QUEUES),
                 arguments.intOr("size", DEFAULT_BODY_BYTES, 1, MAX_BODY_BYTES),
                 arguments.intOr("connections", isSingle ? 1 : DEFAULT_CONNECTIONS, 1, 1_000),
-                arguments.intOr("window", load == Load.SYNC ? 1 : DEFAULT_WINDOW, 1, 10_000),
+                arguments.intOr("window", defaultWindow(load, way), 1, 10_000),
                 arguments.intOr("batch", DEFAULT_BATCH, 1, 10_000),
                 arguments.intOr("rate", defaultRate(load), 0, Integer.MAX_VALUE),
                 Duration.ofSeconds(
@@ -146,6 +149,13 @@ public final class BenchCommand {
                 arguments.longOr("messages", DEFAULT_DRAINED, 1, Long.MAX_VALUE),
                 Path.of(arguments.text("dir").orElse(".")),
                 arguments.longOr("pid", 0, 0, Long.MAX_VALUE));
+    }
+
+    private static int defaultWindow(Load load, Way way) {
+        if (load == Load.PRODUCE && way == Way.CLIENT) {
+            return DEFAULT_CLIENT_WINDOW;
+        }
+        return load == Load.SYNC ? 1 : DEFAULT_WINDOW;
     }
 
     private static int defaultRate(Load load) {

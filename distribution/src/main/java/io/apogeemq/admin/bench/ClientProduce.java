@@ -10,12 +10,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 
 /**
  * Sends through the client library: asynchronously with a window, one at a time, or at a fixed
  * rate.
  */
 final class ClientProduce implements LoadRun {
+    /** Timing each message would add to the CPU time that is measured. */
+    private static final int TIMED_EVERY = 17;
+
+    private static final long MAX_BYTES_IN_FLIGHT = 32 << 20;
+
     private final BenchOptions options;
     private final Meter meter;
     private final LoadThreads threads;
@@ -25,8 +31,10 @@ final class ClientProduce implements LoadRun {
         this.options = options;
         this.meter = meter;
         this.threads = new LoadThreads(meter);
+        Producer.Builder builder =
+                Producer.builder().nameServers(options.nameServers()).group("bench");
         this.producer =
-                Producer.builder().nameServers(options.nameServers()).group("bench").build();
+                (isFlood() ? builder.maxInFlight(window(), MAX_BYTES_IN_FLIGHT) : builder).build();
     }
 
     @Override
@@ -35,13 +43,38 @@ final class ClientProduce implements LoadRun {
             threads.start("bench-send", this::sendWhenDue);
         } else if (options.load() == Load.SYNC) {
             threads.start("bench-send", this::sendOneByOne);
+        } else if (isFlood()) {
+            threads.start("bench-send", this::flood);
         } else {
             threads.start("bench-send", this::keepWindowFull);
         }
     }
 
+    private boolean isFlood() {
+        return options.load() == Load.PRODUCE && options.ratePerSecond() == 0;
+    }
+
+    private int window() {
+        return options.window() * options.connections();
+    }
+
+    /** Sends single messages as fast as the producer takes them. */
+    private void flood() {
+        BiConsumer<SendReceipt, Throwable> untimed = (receipt, failure) -> count(failure, 1);
+        long now = 0;
+        for (long sent = 0; !threads.isStopping(); sent++) {
+            BiConsumer<SendReceipt, Throwable> whenDone = untimed;
+            if (sent % TIMED_EVERY == 0) {
+                now = System.nanoTime();
+                long since = now;
+                whenDone = (receipt, failure) -> count(failure, 1, since);
+            }
+            producer.sendAsyncWhenRoom(message(now)).whenComplete(whenDone);
+        }
+    }
+
     private void keepWindowFull() throws InterruptedException {
-        int window = options.window() * options.connections();
+        int window = window();
         Semaphore room = new Semaphore(window);
         int each = options.load() == Load.BATCH ? options.batch() : 1;
         while (!threads.isStopping()) {
@@ -85,11 +118,17 @@ final class ClientProduce implements LoadRun {
     }
 
     private void count(Throwable failure, int messages, long sinceNanos) {
+        count(failure, messages);
+        if (failure == null) {
+            meter.latency(System.nanoTime() - sinceNanos);
+        }
+    }
+
+    private void count(Throwable failure, int messages) {
         if (failure != null) {
             meter.failed(failure.getMessage());
         } else {
             meter.done(messages);
-            meter.latency(System.nanoTime() - sinceNanos);
         }
     }
 

@@ -1,11 +1,12 @@
 package io.apogeemq.admin.bench;
 
 import java.util.concurrent.atomic.LongAdder;
-import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
 
 /**
- * Counts messages, failures and latencies between start and stop.
+ * Counts messages, failures and latencies between start and stop. It counts during the warm-up as
+ * well: a branch that is first taken at the start would make the JVM compile the load again.
  *
  * <p>Threads: safe for any thread; start and stop from one.
  */
@@ -13,37 +14,35 @@ final class Meter {
     private static final long MAX_NANOS = 60_000_000_000L;
     private static final int SIGNIFICANT_DIGITS = 3;
 
-    private final LongAdder messages = new LongAdder();
     private final LongAdder total = new LongAdder();
     private final LongAdder failures = new LongAdder();
-    private final Histogram latencies = new ConcurrentHistogram(MAX_NANOS, SIGNIFICANT_DIGITS);
-    private volatile boolean measuring;
+    private final Recorder recorder = new Recorder(MAX_NANOS, SIGNIFICANT_DIGITS);
     private volatile String firstFailure = "";
     private long startNanos;
     private long measuredNanos;
+    private long totalAtStart;
+    private long messages;
+    private Histogram latencies; // null until stopped
 
     void start() {
+        recorder.reset();
         startNanos = System.nanoTime();
-        measuring = true;
+        totalAtStart = total();
     }
 
     void stop() {
-        measuring = false;
+        messages = total() - totalAtStart;
         measuredNanos = System.nanoTime() - startNanos;
+        latencies = recorder.getIntervalHistogram();
     }
 
     /** Counts successful messages. */
     void done(int count) {
         total.add(count);
-        if (measuring) {
-            messages.add(count);
-        }
     }
 
     void latency(long nanos) {
-        if (measuring) {
-            latencies.recordValue(Math.max(0, Math.min(nanos, MAX_NANOS)));
-        }
+        recorder.recordValue(Math.max(0, Math.min(nanos, MAX_NANOS)));
     }
 
     void failed(String reason) {
@@ -54,7 +53,7 @@ final class Meter {
     }
 
     long messages() {
-        return messages.sum();
+        return messages;
     }
 
     /** Successful messages, including unmeasured ones. */
