@@ -17,6 +17,13 @@ stop_all() {
 trap 'stop_all; rm -rf "$work"' EXIT
 trap 'exit 130' INT TERM
 
+# Fills the page cache, as on a machine that has run for a while. On a fresh virtual machine, the first access
+# to each page costs a fault on the host: 6 microseconds here, ten times as much as otherwise, for any broker.
+fill_page_cache() {
+    truncate -s "$(awk '/MemTotal/ {printf "%.0f", $2 * 1024 * 0.85}' /proc/meminfo)" "$work/fill" # a hole
+    cat "$work/fill" >/dev/null
+}
+
 await_line() { # file
     tries=0
     until grep -q "boot success" "$1" 2>/dev/null; do

@@ -64,7 +64,7 @@ final class ApogeeClient implements Client {
                         .build();
         try (consumer) {
             while (!isOver.getAsBoolean()) {
-                Thread.sleep(1);
+                Thread.sleep(100);
             }
         }
     }

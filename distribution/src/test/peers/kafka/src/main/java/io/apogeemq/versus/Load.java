@@ -6,6 +6,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -78,19 +79,21 @@ public final class Load {
         return acknowledged.get();
     }
 
-    /** Measured from the first message, since a group needs some time to begin. */
+    /** Measured from the first message to the last, since groups need time to begin and to end. */
     private Usage drain(Client client, long messages) throws Exception {
         AtomicLong received = new AtomicLong();
-        Usage[] first = new Usage[1];
+        CompletableFuture<Usage> first = new CompletableFuture<>();
+        CompletableFuture<Usage> last = new CompletableFuture<>();
         client.consume(
                 TOPIC,
-                () -> received.get() >= messages,
+                last::isDone,
                 count -> {
-                    if (received.getAndAdd(count) == 0) {
-                        first[0] = usage(0);
+                    long now = received.addAndGet(count);
+                    if (now == 1 || now == messages) {
+                        (now == 1 ? first : last).complete(usage(now));
                     }
                 });
-        return usage(messages).since(first[0]);
+        return last.get().since(first.get());
     }
 
     private void print(String row, Usage usage) {
