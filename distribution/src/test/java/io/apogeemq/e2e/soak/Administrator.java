@@ -2,6 +2,7 @@ package io.apogeemq.e2e.soak;
 
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.error.ClientException;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
@@ -45,6 +46,7 @@ record Administrator(String nameServers, List<Node> brokers) {
 
     void deleteGroup(String group) {
         onEachBroker((admin, broker) -> admin.groups().delete(broker, group, true));
+        deleteTopic(GroupName.retryTopic(group));
     }
 
     private void onEachBroker(BiConsumer<AdminClient, String> call) {

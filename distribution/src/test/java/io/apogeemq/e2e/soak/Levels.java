@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,6 +20,9 @@ import java.util.regex.Pattern;
 record Levels(int threads, int sockets, int files, long heapKib, long directKib) {
     private static final Pattern HEAP = Pattern.compile("^Total +\\d+ +(\\d+)");
     private static final Pattern DIRECT = Pattern.compile("Other \\(.*committed=(\\d+)KB");
+
+    /** Files of messages and queues grow in number with what is stored: each may be open once. */
+    private static final Pattern STORED = Pattern.compile("/(commitlog|consumequeue/.*)/\\d+$");
 
     /** Room for pools that grow on demand, and for what belongs to the day's work. */
     private static final Levels SLACK = new Levels(8, 8, 64, 24 << 10, 48 << 10);
@@ -32,10 +37,12 @@ record Levels(int threads, int sockets, int files, long heapKib, long directKib)
         int threads = list(process.resolve("task")).size();
         int sockets = 0;
         int files = 0;
+        Set<String> stored = new HashSet<>();
         for (Path file : list(process.resolve("fd"))) {
-            if (target(file).startsWith("socket:")) {
+            String target = target(file);
+            if (target.startsWith("socket:")) {
                 sockets++;
-            } else {
+            } else if (!STORED.matcher(target).find() || !stored.add(target)) {
                 files++;
             }
         }
