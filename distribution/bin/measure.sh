@@ -20,6 +20,7 @@ trap 'exit 130' INT TERM
 # Fills the page cache, as on a machine that has run for a while. On a fresh virtual machine, the first access
 # to each page costs a fault on the host: 6 microseconds here, ten times as much as otherwise, for any broker.
 fill_page_cache() {
+    rm -f "$work/fill" # pages that are read twice would stay, at the expense of the store
     truncate -s "$(awk '/MemTotal/ {printf "%.0f", $2 * 1024 * 0.85}' /proc/meminfo)" "$work/fill" # a hole
     cat "$work/fill" >/dev/null
 }

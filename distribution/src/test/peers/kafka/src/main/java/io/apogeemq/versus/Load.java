@@ -39,7 +39,10 @@ public final class Load {
                 args[0].equals("kafka") ? new KafkaClient(args[1]) : new ApogeeClient(args[1])) {
             client.createTopic(TOPIC, QUEUES);
             long sent = load.measureSends(client, warmUpMillis, millis);
-            load.drain(client, sent);
+            long warm = System.currentTimeMillis() + warmUpMillis;
+            do {
+                load.drain(client, sent);
+            } while (System.currentTimeMillis() < warm);
             load.print("consume", load.drain(client, sent));
         }
         System.exit(0); // whatever threads a library leaves behind
