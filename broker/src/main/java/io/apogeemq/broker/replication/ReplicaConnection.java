@@ -85,7 +85,7 @@ final class ReplicaConnection implements AutoCloseable {
         reports.start();
     }
 
-    /** The log has grown, or more of it is confirmed. */
+    /** The log has grown. */
     void wake() {
         sender.wake();
     }
@@ -114,7 +114,6 @@ final class ReplicaConnection implements AutoCloseable {
                 replica.admit();
             }
             replica.reported(end);
-            sender.wake(); // more may be confirmed
         }
         received.compact();
         return 0;
@@ -228,8 +227,8 @@ final class ReplicaConnection implements AutoCloseable {
                 lastSentNanos
                         + (isNews ? CONFIRM_NANOS : ReplicationConfig.HEARTBEAT.toNanos())
                         - now;
-        if (wait > 0) {
-            return wait;
+        if (wait > 0) { // looks for the confirmation, which saves a wake-up for each report
+            return isOurs && sentConfirmed < next ? Math.min(wait, CONFIRM_NANOS) : wait;
         }
         write(0, NOTHING);
         lastSentNanos = now;
