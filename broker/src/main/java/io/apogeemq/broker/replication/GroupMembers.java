@@ -75,7 +75,7 @@ public final class GroupMembers {
         try {
             response = calls.call(nameServer, request);
         } catch (IOException e) {
-            return Map.of(); // another one may know
+            return askForAll(nameServer); // 4.9 does not answer requests that it does not know
         }
         try {
             if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
