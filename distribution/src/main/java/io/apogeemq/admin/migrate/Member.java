@@ -45,12 +45,13 @@ record Member(Cluster cluster, String address) {
         return role().equals(Optional.of(BrokerRole.SLAVE));
     }
 
+    /** By a setting that ours has no use for; the status of Apache's broker can take a second. */
     boolean isApache() {
-        return !cluster.brokerStatus(address).containsKey("apogee.storeState");
+        return settings().containsKey("sendMessageThreadPoolNums");
     }
 
     boolean isApache4() {
-        return cluster.brokerStatus(address).getOrDefault("brokerVersionDesc", "").startsWith("V4");
+        return isApache() && !settings().containsKey("timerWheelEnable");
     }
 
     /** Whether the NameServers send producers to this broker. */

@@ -283,9 +283,16 @@ final class Migration {
                         unless(
                                 broker.isMaster() && broker.isRegisteredAsMaster(),
                                 broker + " does not run as master yet"));
-        require(
-                broker.logEnd() >= logEnd,
-                broker + " has lost the end of its log; stop it and start the old master again");
+        // Retried, because 4.9 fails to tell its status right after its start.
+        progress.await(
+                "log complete",
+                () -> {
+                    require(
+                            broker.logEnd() >= logEnd,
+                            broker
+                                    + " has lost the end of its log; stop it and start the old master again");
+                    return Optional.empty();
+                });
         if (broker.isApache()) {
             change(broker, APACHE_RUNNING);
         }
