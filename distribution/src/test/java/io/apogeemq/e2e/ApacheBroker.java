@@ -31,6 +31,7 @@ public final class ApacheBroker implements AutoCloseable {
         all.put("haListenPort", Integer.toString(port + 1));
         all.put("namesrvAddr", nameServers);
         all.put("brokerIP1", "127.0.0.1");
+        all.put("brokerIP2", "127.0.0.1");
         all.putIfAbsent("storePathRootDir", folder.resolve("store").toString());
         all.put("storePathCommitLog", Path.of(all.get("storePathRootDir"), "commitlog").toString());
         all.putIfAbsent("mappedFileSizeCommitLog", Integer.toString(16 << 20));

@@ -5,6 +5,7 @@ import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.error.ClientException;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.e2e.Deadline;
@@ -41,6 +42,7 @@ final class LiveTraffic implements AutoCloseable {
                         .connections(connections)
                         .group("LiveC")
                         .subscribe(TOPIC)
+                        .consumeFrom(ConsumeFrom.CONSUME_FROM_FIRST_OFFSET)
                         .listener(this::consume)
                         .build();
     }
