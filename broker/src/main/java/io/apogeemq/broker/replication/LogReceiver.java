@@ -32,6 +32,7 @@ final class LogReceiver {
     private long reportedEnd; // guarded by reportLock
 
     private long next; // offset of the next byte of the log
+    private long confirmed; // by the master
     private int bodyLeft; // bytes until the next header
     private long appendedEnd; // whole records
     private volatile long lastHeardNanos;
@@ -93,6 +94,9 @@ final class LogReceiver {
         }
         received.compact();
         reportProgress();
+        if (isMasterOurs) {
+            store.confirmUpTo(confirmed); // last: waking the dispatch would delay the report
+        }
     }
 
     private boolean hasHeader() {
@@ -104,7 +108,7 @@ final class LogReceiver {
         long offset = received.getLong();
         int bytes = received.getInt();
         if (isMasterOurs) {
-            store.confirmUpTo(received.getLong());
+            confirmed = received.getLong();
         }
         if (bytes < 0 || bytes > 0 && offset != next) {
             throw new IOException(
