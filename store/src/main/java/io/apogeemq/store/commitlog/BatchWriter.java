@@ -23,7 +23,7 @@ import java.util.zip.CRC32;
 final class BatchWriter {
 
     private static final int SUB_HEADER_BYTES = 4 + 4 + 4 + 4 + 4;
-    private static final int MAX_RETAINED_BYTES = 256 * 1024; // larger arrays are not reused
+    private static final int MAX_RETAINED_BYTES = 1 << 20; // larger arrays are not reused
     private static final VarHandle INT =
             MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG =

@@ -13,13 +13,16 @@ final class WriteBuffer {
     /** Fits into the CPU cache, and holds what one network read brings. */
     private static final int DEFAULT_BYTES = 128 * 1024;
 
+    /** Large batches come in series, and new direct memory for each is expensive. */
+    private static final int MAX_RETAINED_BYTES = 1 << 20;
+
     private ByteBuffer bytes = ByteBuffer.allocateDirect(DEFAULT_BYTES);
     private long start;
     private int length;
 
     /** Clears the buffer; the next record goes to this physical offset. */
     void restart(long physicalOffset) {
-        if (bytes.capacity() > DEFAULT_BYTES) {
+        if (bytes.capacity() > MAX_RETAINED_BYTES) {
             bytes = ByteBuffer.allocateDirect(DEFAULT_BYTES);
         }
         bytes.clear();
@@ -36,7 +39,7 @@ final class WriteBuffer {
         if (length == 0 && more > bytes.capacity()) {
             bytes = ByteBuffer.allocateDirect(more);
         }
-        return length + more <= bytes.capacity();
+        return length == 0 || length + more <= DEFAULT_BYTES;
     }
 
     /** The buffer to fill from {@link #length} on, with absolute puts; then call {@link #added}. */
