@@ -237,10 +237,11 @@ final class SendLine {
 
     /**
      * Refusals by an overloaded or closing broker, or for lack of a topic or permission, concern
-     * all messages.
+     * all messages. The halves of a batch that may be stored would not know that.
      */
     private static boolean mayConcernOneMessage(Throwable failure) {
         if (!(failure instanceof SendFailedException failed)
+                || failed.mayBeStored()
                 || !(failed.getCause() instanceof BrokerRefusedException refused)) {
             return false;
         }

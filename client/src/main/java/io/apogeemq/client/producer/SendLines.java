@@ -119,14 +119,10 @@ final class SendLines {
             sender.fail(send, t);
             return;
         }
-        lineOf(queue, queues.size() == 1).add(send);
+        lineOf(queue).add(send);
     }
 
-    /** With a single queue, messages with and without a selector stay in order, too. */
-    private SendLine lineOf(MessageQueue queue, boolean isOnly) {
-        if (isOnly) {
-            return anyQueue;
-        }
+    private SendLine lineOf(MessageQueue queue) {
         SendLine known = selectedQueues.get(queue);
         return known != null
                 ? known

@@ -102,7 +102,8 @@ final class Sender {
             budget.release(message.body().length);
             throw e;
         }
-        if (config.maxBatchMessages() == 1 || !MessageChecks.fitsIntoBatch(message)) {
+        if ((config.maxBatchMessages() == 1 && options.selector().isEmpty())
+                || !MessageChecks.fitsIntoBatch(message)) {
             new SendAttempt(
                             this,
                             OutgoingMessage.single(send),

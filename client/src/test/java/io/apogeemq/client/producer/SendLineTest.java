@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.SendFailedException;
 import io.apogeemq.client.error.TimedOutException;
@@ -331,6 +332,60 @@ class SendLineTest {
             for (int i = 0; i < bodies.length; i++) {
                 assertEquals(i, sends.get(i).get(30, SECONDS).queueOffset());
             }
+        }
+    }
+
+    @Test
+    void aSelectedQueueKeepsItsOrderWithoutBatches() throws Exception {
+        broker.next(FakeBroker.refuse(ResponseCode.SYSTEM_BUSY, "busy"));
+        try (Producer producer = builder().maxBatch(1, 1).build()) {
+            producer.publishQueues("orders");
+            var sends = sendAll(producer, TO_FIRST_QUEUE, "a", "b");
+
+            assertEquals(0, sends.get(0).get(30, SECONDS).queueOffset());
+            assertEquals(1, sends.get(1).get(30, SECONDS).queueOffset());
+        }
+    }
+
+    @Test
+    void theOnlyQueueStaysSelectedWhenTheTopicGrows() throws Exception {
+        nameServer.addTopic("orders", 1, broker);
+        broker.next(held);
+        try (ClientConnections connections =
+                        ClientConnections.builder()
+                                .nameServers(nameServer.address())
+                                .routeRefreshInterval(Duration.ofMillis(50))
+                                .build();
+                Producer producer =
+                        Producer.builder()
+                                .connections(connections)
+                                .group("g")
+                                .sendTimeout(Duration.ofSeconds(30))
+                                .maxBatch(2, 1000)
+                                .build()) {
+            producer.publishQueues("orders");
+            var sends = sendAll(producer, TO_FIRST_QUEUE, "a", "b", "c", "d", "e");
+            nameServer.addTopic("orders", 4, broker);
+            await().until(() -> producer.publishQueues("orders").size() == 4);
+            held.answer();
+
+            for (CompletableFuture<SendReceipt> send : sends) {
+                assertEquals(0, send.get(30, SECONDS).queue().queueId());
+            }
+        }
+    }
+
+    @Test
+    void aBatchThatMayBeStoredSaysSoAfterARefusal() {
+        broker.next(held, FakeBroker.hangUp());
+        broker.always(FakeBroker.refuse(ResponseCode.MESSAGE_ILLEGAL, "as scripted"));
+        try (Producer producer = builder().build()) {
+            var sends = sendAll(producer, TO_FIRST_QUEUE, "a", "b", "c");
+            held.answer();
+
+            assertTrue(
+                    assertInstanceOf(SendFailedException.class, failure(sends.get(1)))
+                            .mayBeStored());
         }
     }
 }
