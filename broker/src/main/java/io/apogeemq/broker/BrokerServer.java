@@ -231,9 +231,11 @@ public final class BrokerServer implements AutoCloseable {
             store.get().start();
         }
         if (next.isMaster()) {
-            long logEnd = store.applyAll();
             if (elected.isPresent()) {
-                elected.get().epochs.begin(next.leadership().epoch(), logEnd);
+                elected.get().epochs.begin(next.leadership().epoch(), store.applyAll());
+            } else {
+                store.fetchFromOtherSlaves();
+                store.applyAll();
             }
         } else if (elected.isPresent() && elected.get().epoch() == 0) {
             store.markIncomplete(); // it is new in its group
@@ -328,7 +330,7 @@ public final class BrokerServer implements AutoCloseable {
         public Condition condition() {
             LogOffsets at = store.get().offsets();
             boolean flushHangs = flushing.isOverLimit(at.flushed() < at.max(), at.flushed());
-            boolean changeHangs = changing.isOverLimit(isChanging, 0);
+            boolean changeHangs = changing.isOverLimit(isChanging, at.flushed() + at.dispatched());
             if (hasFailed || store.isBroken() || flushHangs || changeHangs) {
                 return Condition.LEAVING;
             }

@@ -67,12 +67,7 @@ final class MemberStore implements AutoCloseable {
     void openAsMaster() throws IOException {
         boolean isSynchronous = config.replication().isSynchronous();
         try (Caller client = machine.client()) {
-            GroupMembers members =
-                    new GroupMembers(
-                            config.identity(),
-                            config.registration().nameServers(),
-                            client,
-                            machine.clock());
+            GroupMembers members = members(client);
             if (isSynchronous || closed.hadPowerCut() && !members.slaves().isEmpty()) {
                 openWithoutHole();
             } else {
@@ -90,6 +85,19 @@ final class MemberStore implements AutoCloseable {
                 applyAll();
             }
         }
+    }
+
+    /** For a slave that an operator promotes: another one may have more of the log. */
+    void fetchFromOtherSlaves() {
+        try (Caller client = machine.client()) {
+            new CatchUp(config.identity().withId(0), store, machine)
+                    .run(members(client), Duration.ZERO);
+        }
+    }
+
+    private GroupMembers members(Caller client) {
+        return new GroupMembers(
+                config.identity(), config.registration().nameServers(), client, machine.clock());
     }
 
     /**

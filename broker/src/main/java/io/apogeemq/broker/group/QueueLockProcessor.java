@@ -10,6 +10,7 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
 import io.apogeemq.remoting.protocol.lock.LockBatchResponseBody;
 import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestRefused;
 import java.util.List;
 
 /**
@@ -20,6 +21,8 @@ import java.util.List;
  * <p>Threads: io; does not block.
  */
 public final class QueueLockProcessor {
+    private static final int MAX_NAME_CHARS = 1024;
+
     private final QueueLocks locks;
     private final LockKeeper keeper;
     private final TopicConfigs topics;
@@ -36,11 +39,10 @@ public final class QueueLockProcessor {
     /** Handles LOCK_BATCH_MQ. */
     public void lock(RemotingCommand request, Reply reply) {
         keeper.requireReady();
-        LockBatchRequestBody wanted = LockBatchRequestBody.fromJson(request.bodyBytes());
-        String retryTopic = GroupName.retryTopic(wanted.consumerGroup());
-        List<MessageQueue> here =
-                wanted.mqSet().stream().filter(queue -> isHere(queue, retryTopic)).toList();
-        List<MessageQueue> held = locks.lock(wanted.consumerGroup(), wanted.clientId(), here);
+        LockBatchRequestBody wanted = read(request);
+
+        List<MessageQueue> held =
+                locks.lock(wanted.consumerGroup(), wanted.clientId(), wanted.mqSet());
         keeper.locked(
                 wanted.with(held),
                 reply,
@@ -50,6 +52,20 @@ public final class QueueLockProcessor {
                                 null,
                                 null,
                                 new LockBatchResponseBody(held).toJson()));
+    }
+
+    /** The request with the queues of this broker only. Its names are kept, so they are bounded. */
+    private LockBatchRequestBody read(RemotingCommand request) {
+        LockBatchRequestBody all = LockBatchRequestBody.fromJson(request.bodyBytes());
+        if (all.consumerGroup().length() + all.clientId().length() > MAX_NAME_CHARS) {
+            throw new RequestRefused(
+                    ResponseCode.INVALID_PARAMETER,
+                    "group and client id of a queue lock may have "
+                            + MAX_NAME_CHARS
+                            + " characters together");
+        }
+        String retryTopic = GroupName.retryTopic(all.consumerGroup());
+        return all.with(all.mqSet().stream().filter(queue -> isHere(queue, retryTopic)).toList());
     }
 
     /**
@@ -68,7 +84,7 @@ public final class QueueLockProcessor {
     /** Handles UNLOCK_BATCH_MQ. */
     public void unlock(RemotingCommand request, Reply reply) {
         keeper.requireReady();
-        LockBatchRequestBody given = LockBatchRequestBody.fromJson(request.bodyBytes());
+        LockBatchRequestBody given = read(request);
         locks.unlock(given.consumerGroup(), given.clientId(), given.mqSet());
         keeper.unlocked(given);
         reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));

@@ -128,7 +128,7 @@ public final class LockJournal implements LockKeeper {
 
     /** A record that the store refuses is left out: a full disk must not stop consumers. */
     private void append(LockBatchRequestBody change, byte[] properties) {
-        List<MessageQueue> queues = change.mqSet();
+        List<MessageQueue> queues = change.mqSet().stream().distinct().toList();
         for (int from = 0; from < queues.size(); from += QUEUES_PER_RECORD) {
             int to = Math.min(from + QUEUES_PER_RECORD, queues.size());
             byte[] body = change.with(queues.subList(from, to)).toJson();

@@ -75,7 +75,6 @@ final class NamesrvLink {
     private Future<?> timer;
     private volatile boolean registered; // written by: scheduler
     private volatile boolean stopped;
-    private volatile boolean takesHeartbeats; // written by: scheduler, io
 
     NamesrvLink(
             String address,
@@ -107,9 +106,9 @@ final class NamesrvLink {
         scheduler.scheduleWithFixedDelay(this::heartbeat, nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Name servers of 4.x know neither the request nor the limit; they are asked once per registration. */
+    /** One-way: name servers of 4.x never answer it, and a timeout would close the connection. */
     private void heartbeat() {
-        if (stopped || !takesHeartbeats) {
+        if (stopped) {
             return;
         }
         int none = BrokerHeartbeatRequestHeader.NO_VALUE;
@@ -124,16 +123,7 @@ final class NamesrvLink {
                         none,
                         none,
                         none);
-        client.call(
-                        address,
-                        RemotingCommand.request(RequestCode.BROKER_HEARTBEAT, header),
-                        config.timeout())
-                .thenAccept(
-                        response -> {
-                            takesHeartbeats =
-                                    response.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
-                            response.release();
-                        });
+        client.oneway(address, RemotingCommand.request(RequestCode.BROKER_HEARTBEAT, header));
     }
 
     /** Stops sending. Any thread. */
@@ -344,7 +334,7 @@ final class NamesrvLink {
                     identity.address());
         }
         registered = true;
-        takesHeartbeats = true;
+
         hasFailed = false;
         nextRetry = config.firstRetry();
         setTimer(config.period());

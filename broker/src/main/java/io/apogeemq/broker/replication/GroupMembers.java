@@ -48,11 +48,12 @@ public final class GroupMembers {
                 .map(address -> new Master(address, 0));
     }
 
-    /** The addresses of the slaves for clients. */
+    /** The addresses of the other slaves for clients. */
     public List<String> slaves() {
         return members().entrySet().stream()
                 .filter(member -> member.getKey() != MASTER_ID)
                 .map(Map.Entry::getValue)
+                .filter(address -> !address.equals(identity.address()))
                 .toList();
     }
 

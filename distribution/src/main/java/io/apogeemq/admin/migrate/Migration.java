@@ -124,12 +124,7 @@ final class Migration {
         }
         requireSame("mappedFileSizeCommitLog", from.logFileBytes() == to.logFileBytes(), master);
         requireSame("messageDelayLevel", from.delayLevels().equals(to.delayLevels()), master);
-        require(
-                !to.isApache()
-                        || "true".equals(slave.get("timerWheelEnable"))
-                        || !hasWaitingTimers(),
-                to
-                        + " can't deliver the messages that wait for their delivery time; timerList shows them");
+        requireTimersDeliverable();
         require(
                 !from.isApache()
                         || !from.hasTimers()
@@ -148,6 +143,15 @@ final class Migration {
         comparison.records();
         comparison.tables();
         comparison.queueEnds();
+    }
+
+    private void requireTimersDeliverable() {
+        require(
+                !to.isApache()
+                        || "true".equals(to.settings().get("timerWheelEnable"))
+                        || !hasWaitingTimers(),
+                to
+                        + " can't deliver the messages that wait for their delivery time; timerList shows them");
     }
 
     private boolean hasWaitingTimers() {
@@ -169,6 +173,7 @@ final class Migration {
         if (to.isApache()) {
             change(to, APACHE_RUNNING); // its file may be from an earlier migration
         }
+        requireTimersDeliverable(); // again, since step 2 may have taken long
         try {
             makeReadOnly();
             long end = from.logEnd();

@@ -80,6 +80,7 @@ class ElectedMasterTest {
         BrokerServer b = group.startElected("b", patient);
         awaitMaster(a, 1);
         assertEquals(List.of(0, 1), lock(a, "first", 0, 1));
+        assertEquals(Optional.empty(), group.lock(a, "x".repeat(2000), 3));
         group.unlock(a, "first", 1);
         assertEquals(List.of(2), lock(a, "first", 2));
         Optional<List<Integer>> ofSlave = group.lock(b, "second", 0);

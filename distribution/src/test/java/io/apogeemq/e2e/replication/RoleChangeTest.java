@@ -119,7 +119,7 @@ class RoleChangeTest {
         group.stop("levels");
         group.stop("a");
         a = group.startMaster("other");
-        traffic.send(0, 20); // as long as the first log, but with other times
+        traffic.send(0, 10);
         b = group.startSlave("a", 1);
         await().atMost(Deadline.LONG)
                 .untilAsserted(
@@ -127,6 +127,26 @@ class RoleChangeTest {
                                 assertFails(
                                         "with an empty store",
                                         migrate("--dryRun", "--timeout", "0")));
+    }
+
+    @Test
+    void aPromotedSlaveFetchesWhatOnlyAnotherOneHas() throws Exception {
+        assertEquals(0, migrate("--dryRun").exitCode());
+        group.stop("b");
+        group.startSlave("c", 2);
+        sent.addAll(traffic.send(sent.size(), 10));
+        long end = group.status(a).logEnd();
+        await().atMost(Deadline.LONG)
+                .until(() -> group.status(group.member("c")).master().logEnd() == end);
+        group.stop("a");
+        b = group.startSlave("b", 1);
+
+        set(b, "brokerRole", "ASYNC_MASTER");
+
+        await().atMost(Deadline.LONG)
+                .ignoreExceptions()
+                .until(() -> group.status(b).replicas().size() == 1);
+        assertServesAll();
     }
 
     private CommandLineRun migrate(String... options) {
