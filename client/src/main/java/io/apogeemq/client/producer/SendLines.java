@@ -34,6 +34,7 @@ final class SendLines {
     private final AtomicInteger unroutedCount = new AtomicInteger();
 
     private volatile boolean wasRouted; // whether a route was known once
+    private volatile boolean hadOneQueue; // in the route that was looked at last
 
     private record Unrouted(
             PendingSend send, Optional<QueueSelector> selector, Registration timeout) {}
@@ -48,7 +49,7 @@ final class SendLines {
     /** Sends to the queue that the selector chooses, or to the next one. */
     void add(PendingSend send, Optional<QueueSelector> selector) {
         if (wasRouted && unroutedCount.get() == 0) {
-            if (selector.isEmpty()) {
+            if (selector.isEmpty() && !hadOneQueue) {
                 anyQueue.add(send);
                 return;
             }
@@ -107,11 +108,14 @@ final class SendLines {
     }
 
     private void addTo(TopicRoute route, PendingSend send, Optional<QueueSelector> selector) {
+        List<MessageQueue> queues = route.publishQueues();
+        boolean hasOneQueue = queues.size() == 1;
+        hadOneQueue = hasOneQueue;
         if (selector.isEmpty()) {
-            anyQueue.add(send);
+            // With a single queue, messages with and without a selector stay in order, too.
+            (hasOneQueue ? lineOf(queues.get(0)) : anyQueue).add(send);
             return;
         }
-        List<MessageQueue> queues = route.publishQueues();
         MessageQueue queue;
         try {
             queue = SendAttempt.selected(selector.get(), queues, send.message());

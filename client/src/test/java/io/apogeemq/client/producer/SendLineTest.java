@@ -337,13 +337,13 @@ class SendLineTest {
 
     @Test
     void aSelectedQueueKeepsItsOrderWithoutBatches() throws Exception {
-        broker.next(FakeBroker.refuse(ResponseCode.SYSTEM_BUSY, "busy"));
         try (Producer producer = builder().maxBatch(1, 1).build()) {
-            producer.publishQueues("orders");
+            producer.send(message("connects"));
+            broker.next(FakeBroker.refuse(ResponseCode.SYSTEM_BUSY, "busy"));
             var sends = sendAll(producer, TO_FIRST_QUEUE, "a", "b");
 
-            assertEquals(0, sends.get(0).get(30, SECONDS).queueOffset());
-            assertEquals(1, sends.get(1).get(30, SECONDS).queueOffset());
+            assertEquals(1, sends.get(0).get(30, SECONDS).queueOffset());
+            assertEquals(2, sends.get(1).get(30, SECONDS).queueOffset());
         }
     }
 
