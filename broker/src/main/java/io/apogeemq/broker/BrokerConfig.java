@@ -305,21 +305,23 @@ public record BrokerConfig(
      * @param current the settings with the changes that were made at run time
      */
     BrokerConfig as(BrokerRole role, long brokerId, ConfigValues current) {
+        ConfigValues inRole =
+                BrokerConfigKeys.SCHEMA.update(
+                        current,
+                        Map.of(
+                                BrokerConfigKeys.BROKER_ROLE.name(), role.name(),
+                                BrokerConfigKeys.BROKER_ID.name(), Long.toString(brokerId)));
         return new BrokerConfig(
                 identity.withId(brokerId),
                 bindAddress,
                 topics,
-                send,
+                send(inRole),
                 pull,
                 registration,
                 store,
                 timers,
                 configDir,
-                BrokerConfigKeys.SCHEMA.update(
-                        current,
-                        Map.of(
-                                BrokerConfigKeys.BROKER_ROLE.name(), role.name(),
-                                BrokerConfigKeys.BROKER_ID.name(), Long.toString(brokerId))),
+                inRole,
                 file);
     }
 
