@@ -45,7 +45,7 @@ public record ReplicaTables(
     public record Timers(long recordsBelow, long second, long copiesFrom) implements JsonBody {
         public static final Timers NONE = new Timers(0, 0, 0);
 
-        static Timers read(JsonObject in) {
+        public static Timers read(JsonObject in) {
             return new Timers(
                     in.longOr("recordsBelow", 0),
                     in.longOr("second", 0),
