@@ -25,7 +25,11 @@ class ElectionTest {
     @Test
     void aNewGroupIsLedByTheLongestLogAndElseTheFirstBroker() {
         assertEquals(1, master(registered(2), elect(live(1, 2))));
-        assertEquals(2, master(registered(2), elect(List.of(ours(1, 0, 5), ours(2, 0, 6)))));
+        assertEquals(2, master(registered(2), elect(List.of(ofRocketMq(1, 5), ofRocketMq(2, 6)))));
+    }
+
+    private static LiveMember ofRocketMq(long id, long logEnd) {
+        return new LiveMember(id, 0, logEnd, 0, LiveMember.Condition.READY, false);
     }
 
     @Test
