@@ -64,6 +64,7 @@ public final class BrokerServer implements AutoCloseable {
     private final Machine machine;
     private final FreePorts freePorts; // null: the port is configured
     private final MemberStore store;
+    private final Leadership byConfiguration;
     private final Optional<Elected> elected;
     private final Loop roleThread;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -93,6 +94,7 @@ public final class BrokerServer implements AutoCloseable {
         this.freePorts = anyPort ? FreePorts.reserve(configured.bindAddress()) : null;
         this.config = anyPort ? configured.onPort(freePorts.port()) : configured;
         this.store = new MemberStore(config, files, this::onArrival, machine);
+        this.byConfiguration = Leadership.CONFIGURED.telling(store::markReplicated);
         this.elected = config.failover().map(failover -> new Elected(failover, files));
         this.roleThread = machine.loop("role", this::turn, this::roleThreadFailed);
         boolean done = false;
@@ -121,7 +123,7 @@ public final class BrokerServer implements AutoCloseable {
                     new Role(
                             ReplicationKeys.role(config.values()),
                             config.identity().brokerId(),
-                            Leadership.CONFIGURED);
+                            byConfiguration);
             buildTerm(wanted, config, Optional.empty());
         }
     }
@@ -136,7 +138,7 @@ public final class BrokerServer implements AutoCloseable {
                         next.leadership(),
                         elected.map(Elected::election),
                         new Changes(),
-                        (kind, id) -> assign(new Role(kind, id, Leadership.CONFIGURED)),
+                        (kind, id) -> assign(new Role(kind, id, byConfiguration)),
                         before,
                         machine);
         if (next.isMaster()) {

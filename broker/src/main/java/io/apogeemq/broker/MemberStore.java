@@ -14,6 +14,8 @@ import io.apogeemq.store.recovery.ClosedStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The store of a broker, which outlives its roles: opens it so that it fits the stores of the other
@@ -26,6 +28,7 @@ import java.time.Duration;
  * <p>Threads: one at a time opens and closes; any reads.
  */
 final class MemberStore implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(MemberStore.class);
     private static final Duration SLAVES_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration DISK_TIMEOUT = Duration.ofMinutes(1);
 
@@ -36,6 +39,7 @@ final class MemberStore implements AutoCloseable {
     private final Machine machine;
     private volatile MessageStore store; // the latest one; null before the first is open
     private volatile boolean isIncomplete;
+    private volatile boolean isReplicated;
 
     MemberStore(BrokerConfig config, StoreFiles files, ArrivalListener arrivals, Machine machine) {
         this.config = config;
@@ -44,10 +48,15 @@ final class MemberStore implements AutoCloseable {
         this.arrivals = arrivals;
         this.machine = machine;
         this.isIncomplete = files.exists(incompleteMarker(config));
+        this.isReplicated = files.exists(replicatedMarker());
     }
 
     static Path incompleteMarker(BrokerConfig config) {
         return config.configDir().resolve("isIncomplete");
+    }
+
+    private Path replicatedMarker() {
+        return config.configDir().resolve("isReplicated");
     }
 
     MessageStore get() {
@@ -58,6 +67,7 @@ final class MemberStore implements AutoCloseable {
     void openAsSlave() throws IOException {
         openWithoutHole();
         store.follow();
+        markReplicated();
         if (config.failover().isPresent()) {
             store.assumeConfirmed(); // recovery has put the whole log into the queues
         }
@@ -66,14 +76,14 @@ final class MemberStore implements AutoCloseable {
     /** Opens the store of a configured master, with the messages that only its slaves still have. */
     void openAsMaster() throws IOException {
         boolean isSynchronous = config.replication().isSynchronous();
-        try (Caller client = machine.client()) {
-            GroupMembers members = members(client);
-            if (isSynchronous || closed.hadPowerCut() && !members.slaves().isEmpty()) {
-                openWithoutHole();
-            } else {
-                open();
-            }
-            if (isSynchronous || isIncomplete || store.mayHaveLostMessages()) {
+        if (!isSynchronous && !isReplicated) {
+            open(); // nobody else has what lies behind a hole
+            return;
+        }
+        openWithoutHole();
+        if (isSynchronous || isIncomplete || store.mayHaveLostMessages()) {
+            try (Caller client = machine.client()) {
+                GroupMembers members = members(client);
                 CatchUp catchUp = new CatchUp(config.identity(), store, machine);
                 if (store.offsets().max() == 0 && !isIncomplete) {
                     catchUp.requireEmptySlaves(members);
@@ -157,8 +167,24 @@ final class MemberStore implements AutoCloseable {
 
     void markIncomplete() throws IOException {
         isIncomplete = true;
+        create(incompleteMarker(config));
+    }
+
+    /** Notes for good that another broker has this log too: after a power cut none may answer. */
+    void markReplicated() {
+        try {
+            if (!isReplicated) {
+                create(replicatedMarker());
+                isReplicated = true;
+            }
+        } catch (IOException e) {
+            log.warn("a file can't be written, check the disk file={}", replicatedMarker(), e);
+        }
+    }
+
+    private void create(Path marker) throws IOException {
         files.createDirectories(config.configDir());
-        files.writeForced(incompleteMarker(config), new byte[0]);
+        files.writeForced(marker, new byte[0]);
         files.forceDirectory(config.configDir());
     }
 

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.store.crash.SeedRuns;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Plays clusters under faults. {@code -Dcrash.seed} plays one seed again, with the logs of all servers;
@@ -26,6 +28,13 @@ class SimulationTest {
                     Scenario.play(seed, false);
                     return 1;
                 });
+    }
+
+    /** Rare orders of faults, after which consumers once skipped messages or logs differed. */
+    @ParameterizedTest
+    @ValueSource(longs = {1013, 1752, 2164, 3065, 4171})
+    void lostMessagesMakeNoConsumerSkipOthers(long seed) {
+        Scenario.play(seed, false);
     }
 
     @Test

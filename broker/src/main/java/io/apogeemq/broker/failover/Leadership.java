@@ -30,6 +30,11 @@ public record Leadership(
         others = Set.copyOf(others);
     }
 
+    /** The same, with another listener. */
+    public Leadership telling(Runnable listener) {
+        return new Leadership(epoch, reason, isClean, others, isCurrent, listener);
+    }
+
     /** Whether a controller has elected this master. */
     public boolean isElected() {
         return epoch > 0;

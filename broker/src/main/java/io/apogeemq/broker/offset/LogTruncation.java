@@ -58,6 +58,9 @@ public final class LogTruncation {
      */
     private static final int CLIENT_SPAN = 2000;
 
+    /** So many messages of a queue may have been in flight when their master was replaced. */
+    private static final int UNCONFIRMED_SPAN = 10_000;
+
     /** A power cut loses fewer messages per queue, so no consumer is further ahead. */
     private static final long MAX_LOST = 1_000_000;
 
@@ -143,13 +146,15 @@ public final class LogTruncation {
      */
     private static Map<String, SortedMap<Integer, Long>> ends(
             MessageStore store, Optional<Map<String, SortedMap<Integer, Long>>> earlier) {
+        // Consumers may have read other messages at the offsets of an unconfirmed tail.
+        long doubted = store.hasUnconfirmedTail() ? UNCONFIRMED_SPAN : 0;
         Map<String, SortedMap<Integer, Long>> ends = new HashMap<>();
         store.queueCounts()
                 .forEach(
                         (topic, queues) -> {
                             SortedMap<Integer, Long> ofTopic = new TreeMap<>();
                             for (int queueId = 0; queueId < queues; queueId++) {
-                                long end = store.maxOffset(topic, queueId);
+                                long end = Math.max(0, store.maxOffset(topic, queueId) - doubted);
                                 ofTopic.put(
                                         queueId,
                                         earlier.isPresent()
