@@ -157,7 +157,9 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
     }
 
     private void post(Object item) {
-        if (channel.eventLoop().inEventLoop()) {
+        // A request must not overtake those of other threads, e.g. an unlock the commit before it.
+        boolean isResponse = item instanceof RemotingCommand command && command.isResponse();
+        if (channel.eventLoop().inEventLoop() && (isResponse || outbox.isEmpty())) {
             write(item);
             flushUnlessHandling();
             return;
