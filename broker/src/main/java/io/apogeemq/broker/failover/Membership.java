@@ -56,7 +56,8 @@ final class Membership {
             throw new IOException(
                     "id '"
                             + id
-                            + "' was removed, or belongs to another broker now: to apply for a new one, delete the file brokerIdentity in this broker's store");
+                            + "' was removed, or belongs to another broker now:"
+                            + " to apply for a new one, delete the file brokerIdentity in this broker's store");
         }
         return id;
     }

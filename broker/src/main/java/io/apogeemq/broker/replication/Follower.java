@@ -32,8 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class Follower implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Follower.class);
 
-    private static final Duration FIRST_RETRY =
-            Duration.ofMillis(20); // a new master is almost ready
+    private static final Duration FIRST_RETRY = Duration.ofMillis(20);
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final BrokerIdentity identity;
@@ -47,8 +46,7 @@ public final class Follower implements AutoCloseable {
     private final Loop thread;
 
     private volatile State state = new State("looking for the master", Optional.empty());
-    private volatile MasterLink
-            link; // of the latest attempt; written by: ha-follow; null: none yet
+    private volatile MasterLink link; // the latest one, or null; written by: ha-follow
     private volatile boolean isHurried = true; // the next attempt is due now
     private volatile LogReceiver stream; // written by: ha-follow; null: not connected
     private volatile long masterEndAtStart; // of the stream; written by: ha-follow

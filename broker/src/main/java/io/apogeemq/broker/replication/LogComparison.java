@@ -114,7 +114,9 @@ final class LogComparison {
 
     private static Result foreign() {
         return new Result.Foreign(
-                "it has none of our messages. If the master has lost its store, make this slave the master. If this store is another broker's, or older than all that the master keeps: stop this slave, delete its store, and start it");
+                "it has none of our messages. If the master has lost its store, make"
+                        + " this slave the master. If this store is another broker's, or older than"
+                        + " all that the master keeps: stop this slave, delete its store, and start it");
     }
 
     private List<RecordMark> marksAtGrowingDistance() {
