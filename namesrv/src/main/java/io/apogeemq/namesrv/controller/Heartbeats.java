@@ -121,9 +121,15 @@ final class Heartbeats {
                 id ->
                         Optional.ofNullable(brokers.get(new Broker(group.name(), id)))
                                 .map(Heard::report)
-                                .filter(it -> it.condition() != LiveMember.Condition.READY)
+                                .filter(it -> !canJoin(it, group))
                                 .isPresent());
         return ready;
+    }
+
+    /** A broker of ours learns that it has to catch up when it begins to follow: older reports don't count. */
+    private static boolean canJoin(LiveMember report, BrokerGroup group) {
+        return report.condition() == LiveMember.Condition.READY
+                && (!report.waitsForInSyncSet() || report.epoch() >= group.epoch());
     }
 
     /**
