@@ -6,6 +6,6 @@
  * of a broker.
  *
  * <p>Threads: io threads are shared with the rest of the process. The server owns {@code
- * scheduler}, {@code admin-n} and {@code cold-read-n}; the store has its own.
+ * scheduler}, {@code role}, {@code admin-n} and {@code cold-read-n}; the store has its own.
  */
 package io.apogeemq.broker;

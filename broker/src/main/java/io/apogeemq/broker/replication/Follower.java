@@ -137,6 +137,10 @@ public final class Follower implements AutoCloseable {
                     "the connection to the master ended: "
                             + (stream.isSilent() ? "it is silent" : reason(e)),
                     state.master());
+            if (epochs.isEmpty()) {
+                // The last messages may be acknowledged, and no elected master will say so.
+                store.confirmUpTo(store.offsets().max());
+            }
             // At once if the master only dropped it, but not if e.g. our disk is full.
             if (clock.nanoTime() - connectedNanos > RETRY.toNanos()) {
                 isHurried = true;

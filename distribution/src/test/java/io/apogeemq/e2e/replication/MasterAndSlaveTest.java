@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendStatus;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.e2e.Deadline;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -44,7 +47,12 @@ class MasterAndSlaveTest {
         group.startSlave("b", 1);
         awaitInSync(master, 1);
 
-        List<String> sent = traffic.send(0, MESSAGES);
+        List<String> sent = traffic.send(0, 1);
+        try (AdminClient admin = AdminClient.connect(group.nameServers())) {
+            BrokerContents slave = admin.cluster().contents(group.member("b").address());
+            await().atMost(Deadline.LONG).until(() -> slave.topics().containsKey("Orders"));
+        }
+        sent.addAll(traffic.send(1, MESSAGES - 1));
         group.stop("a");
 
         assertEquals(sent, traffic.consume(MESSAGES));
