@@ -51,10 +51,22 @@ public final class EpochFile {
         return epochs;
     }
 
-    /** Adds an epoch, durably. It replaces those that don't come before it by number and offset. */
+    /**
+     * Adds an epoch, durably. It replaces an earlier attempt with its number, and those that don't begin before it.
+     *
+     * @throws IllegalArgumentException if a later epoch has written a part of the log
+     */
     public void add(Epoch next) throws IOException {
         List<Epoch> all = new ArrayList<>(epochs);
-        all.removeIf(it -> it.number() >= next.number() || it.startOffset() >= next.startOffset());
+        all.removeIf(it -> it.number() == next.number() || it.startOffset() >= next.startOffset());
+        if (all.stream().anyMatch(it -> it.number() > next.number())) {
+            throw new IllegalArgumentException(
+                    "epoch '"
+                            + next.number()
+                            + "' can't follow epoch '"
+                            + all.get(all.size() - 1).number()
+                            + "' of the log");
+        }
         all.add(next);
         replace(all.subList(Math.max(0, all.size() - MAX_ENTRIES), all.size()));
     }

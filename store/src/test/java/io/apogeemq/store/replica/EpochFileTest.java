@@ -1,6 +1,7 @@
 package io.apogeemq.store.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.store.replica.EpochFile.Epoch;
@@ -94,6 +95,18 @@ class EpochFileTest {
         file.add(new Epoch(4, 499));
 
         assertEquals(List.of(FIRST, new Epoch(4, 499)), open().epochs());
+    }
+
+    @Test
+    void refusesAnOlderEpochButNotTheLastOneAgain() throws IOException {
+        EpochFile file = open();
+        file.add(FIRST);
+        file.add(SECOND);
+
+        assertThrows(IllegalArgumentException.class, () -> file.add(new Epoch(2, 600)));
+        file.add(SECOND);
+
+        assertEquals(List.of(FIRST, SECOND), open().epochs());
     }
 
     @Test
