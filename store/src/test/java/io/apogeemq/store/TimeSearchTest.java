@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
@@ -67,6 +68,11 @@ class TimeSearchTest {
         }
     }
 
+    @Example
+    void aLogWithoutAnIntactRecordHasAnEmptyQueue() throws IOException {
+        equalsAList(80, 0, 1, true, 25);
+    }
+
     private static List<Stored> fill(
             Path root, ManualClock clock, int count, int largestStepMillis, Random random) {
         List<Stored> stored = new ArrayList<>();
@@ -97,7 +103,12 @@ class TimeSearchTest {
         int max = (int) store.maxOffset("t", 0);
         // Where the log is read again it ends before records that are damaged, if no other follows.
         boolean endsEarlier = store.damage().lostBytes() > 0;
-        assertEquals(endsEarlier ? behindLastIntact(stored, damaged) : stored.size(), max);
+        int end = endsEarlier ? behindLastIntact(stored, damaged) : stored.size();
+        if (end == 0 || stored.get(end - 1).physicalOffset() < store.offsets().min()) {
+            assertEquals(min, max); // both 0 if it was rebuilt, since no record tells its offsets
+            return;
+        }
+        assertEquals(end, max);
         long last = stored.get(max - 1).time();
         for (long time = BEGIN - 1; time <= last + 1; time++) {
             int lower = max;
