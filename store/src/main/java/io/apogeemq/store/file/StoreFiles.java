@@ -66,6 +66,11 @@ public interface StoreFiles extends DurableFiles {
         return "";
     }
 
+    /** Whether the machine is known not to have restarted since it had this {@link #bootId}. */
+    default boolean isSameBoot(String earlier) {
+        return !earlier.isEmpty() && earlier.equals(bootId());
+    }
+
     /**
      * Locks out other processes, and other stores in this one, until the result is closed.
      *

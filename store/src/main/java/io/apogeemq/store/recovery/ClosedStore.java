@@ -40,7 +40,7 @@ public final class ClosedStore {
     /** Whether the machine went down while this store was open. False for RocketMQ's stores. */
     public boolean hadPowerCut() throws IOException {
         String bootId = new AbortMarker(files, layout.abortFile()).bootId();
-        return hasCrashed() && (bootId.isEmpty() || !bootId.equals(files.bootId()));
+        return hasCrashed() && !files.isSameBoot(bootId);
     }
 
     private boolean hasCrashed() throws IOException {

@@ -238,7 +238,7 @@ public final class StoreOpener {
                         .open();
         boolean crashed = abortMarker.isPresent();
         String bootId = crashed ? abortMarker.bootId() : registered.bootId();
-        boolean sameBoot = !files.bootId().isEmpty() && files.bootId().equals(bootId);
+        boolean sameBoot = files.isSameBoot(bootId);
         Plan plan = plan(segments, found, registered, crashed, sameBoot);
         LastStop lastStop =
                 new LastStop(
