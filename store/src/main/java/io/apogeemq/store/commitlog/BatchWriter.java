@@ -9,7 +9,6 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import java.util.zip.CRC32;
 
 /**
  * Encodes the records of a client batch before the append lock is taken. Under the lock it only
@@ -32,7 +31,7 @@ final class BatchWriter {
     private byte[] records = new byte[16 * 1024];
     private int[] starts = new int[64]; // of each record; starts[count] is the end
     private final boolean withCrc;
-    private final CRC32 crc = new CRC32();
+    private final AlignedCrc crc = new AlignedCrc();
     private RecordKeys[] keys = new RecordKeys[64]; // of each record; kept for the next batch
     private int[] restCrcs = new int[64]; // of each large record, behind its store time
     private int[] restFactors = new int[64];
@@ -194,7 +193,7 @@ final class BatchWriter {
                 start,
                 end - start,
                 topic.length,
-                crcOf(to, body, bodyLength),
+                crc.of(to, body, bodyLength) & Integer.MAX_VALUE,
                 headerBytes,
                 bodyLength);
     }
@@ -225,19 +224,8 @@ final class BatchWriter {
     private void sumRest(int index) {
         int from = starts[index] + storeTimestampAt + Long.BYTES;
         int rest = starts[index + 1] - from - RecordCrc.BYTES;
-        crc.reset();
-        crc.update(records, from, rest);
-        restCrcs[index] = (int) crc.getValue();
+        restCrcs[index] = crc.of(records, from, rest);
         restFactors[index] = CrcShift.behind(rest);
-    }
-
-    private int crcOf(byte[] bytes, int offset, int length) {
-        if (length == 0) {
-            return 0;
-        }
-        crc.reset();
-        crc.update(bytes, offset, length);
-        return (int) crc.getValue() & 0x7FFFFFFF;
     }
 
     int count() {

@@ -35,6 +35,7 @@ final class RecordWriter {
 
     private final boolean withCrc;
     private final CRC32 crc = new CRC32();
+    private final AlignedCrc alignedCrc = new AlignedCrc();
     private final RecordKeys keys = new RecordKeys();
 
     // A small record whole; of a large one the header up to the body, then topic length, topic and
@@ -172,7 +173,7 @@ final class RecordWriter {
         patch(scratch, 0, queueOffset, physicalOffset, storeTimestampAt, storeTimestamp);
         if (recordBytes <= SMALL_BYTES) {
             if (withCrc) {
-                complete(scratch, 0, recordBytes, crc);
+                complete(scratch, 0, recordBytes, alignedCrc);
             }
             map.put(position, scratch, 0, recordBytes);
         } else {
@@ -190,7 +191,7 @@ final class RecordWriter {
                     restFactor,
                     restCrc,
                     end + endBytes - RecordCrc.BYTES,
-                    crc);
+                    alignedCrc);
         }
         AppendRequest request = large;
         large = null;
@@ -209,11 +210,9 @@ final class RecordWriter {
     }
 
     /** Computes and writes the checksum of a record. */
-    static void complete(byte[] record, int start, int recordBytes, CRC32 crc) {
+    static void complete(byte[] record, int start, int recordBytes, AlignedCrc crc) {
         int summed = recordBytes - RecordCrc.BYTES;
-        crc.reset();
-        crc.update(record, start, summed);
-        RecordCrc.put(record, start + summed, (int) crc.getValue());
+        RecordCrc.put(record, start + summed, crc.of(record, start, summed));
     }
 
     /**
@@ -227,10 +226,9 @@ final class RecordWriter {
             int restFactor,
             int restCrc,
             int crcAt,
-            CRC32 crc) {
-        crc.reset();
-        crc.update(bytes, start, headBytes);
-        RecordCrc.put(bytes, crcAt, CrcShift.join((int) crc.getValue(), restFactor, restCrc));
+            AlignedCrc crc) {
+        RecordCrc.put(
+                bytes, crcAt, CrcShift.join(crc.of(bytes, start, headBytes), restFactor, restCrc));
     }
 
     /** The sysFlag with the IPv6 bits of the two hosts. */

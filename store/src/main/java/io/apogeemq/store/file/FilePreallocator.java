@@ -168,7 +168,7 @@ public final class FilePreallocator implements AutoCloseable {
         if (position < 0 || position > fileBytes) {
             return 0; // an appender is rolling over: retry
         }
-        int target = Math.min(fileBytes, (int) Math.min((long) position + windowBytes, fileBytes));
+        int target = (int) Math.min(fileBytes, wholeChunks((long) position + windowBytes));
         if (current.allocatedEnd() < target) {
             prepare(current, target);
             return 0;
@@ -178,12 +178,19 @@ public final class FilePreallocator implements AutoCloseable {
             prepareNext(current.endOffset());
             return 0;
         }
-        int aheadTarget = position - (fileBytes - windowBytes);
+        int aheadTarget = (int) wholeChunks((long) position + windowBytes - fileBytes);
         if (ahead.firstOffset() == current.endOffset() && ahead.allocatedEnd() < aheadTarget) {
             prepare(ahead, aheadTarget);
             return 0;
         }
         return Loop.UNTIL_WOKEN;
+    }
+
+    /** Rounds down to the end of a chunk, unless the window is too small for that. */
+    private long wholeChunks(long position) {
+        return lowWaterBytes() > MappedFile.CHUNK_BYTES
+                ? position & -MappedFile.CHUNK_BYTES
+                : position;
     }
 
     private void prepare(MappedFile file, int target) throws IOException {

@@ -24,9 +24,10 @@ public final class MappedFile {
     private static final Logger log = LoggerFactory.getLogger(MappedFile.class);
 
     /**
-     * Larger writes create larger pages in the page cache, which double the cost of small writes.
+     * Zeros are written in aligned chunks, so that each becomes one large page of the page cache.
+     * Smaller pages cost more to allocate, flush and map; pages of 1 MiB slow small writes down.
      */
-    private static final int CHUNK_BYTES = 64 * 1024;
+    static final int CHUNK_BYTES = 256 * 1024;
 
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(CHUNK_BYTES);
 
@@ -38,6 +39,7 @@ public final class MappedFile {
     private final ByteBuffer buffer;
 
     private final AtomicInteger leases = new AtomicInteger(1); // 1 for the owner
+
     private final MappedSlice.Lease lease = this::release;
     private final ReentrantLock allocationLock = new ReentrantLock();
     private volatile int allocatedEnd; // written under allocationLock
@@ -138,7 +140,7 @@ public final class MappedFile {
             int end = Math.min(upTo, fileBytes);
             while (allocatedEnd < end) {
                 int from = allocatedEnd;
-                int length = Math.min(end - from, CHUNK_BYTES);
+                int length = Math.min(end - from, CHUNK_BYTES - from % CHUNK_BYTES);
                 file.write(ZEROS.slice(0, length), from);
                 allocatedEnd = from + length;
             }

@@ -10,7 +10,9 @@ package io.apogeemq.store.queue;
 final class TailBuffer {
 
     static final int MIN_ENTRIES = 8;
-    static final int MAX_ENTRIES = 1024;
+
+    /** Only busy queues get there. Small writes cost the kernel three times as much for each byte. */
+    static final int MAX_ENTRIES = 8192;
 
     /** Approximate memory of the objects around the entries. */
     private static final int OVERHEAD_BYTES = 40;
