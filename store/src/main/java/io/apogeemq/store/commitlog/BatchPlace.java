@@ -1,5 +1,8 @@
 package io.apogeemq.store.commitlog;
 
+import io.apogeemq.common.message.RecordLayout;
+import java.nio.ByteBuffer;
+
 /**
  * Position of a message in its client batch, stored in the record's preparedTransactionOffset.
  *
@@ -12,7 +15,7 @@ package io.apogeemq.store.commitlog;
  *
  * <p>Threads: pure functions.
  */
-final class BatchPlace {
+public final class BatchPlace {
     private BatchPlace() {}
 
     static long of(int bytesBefore, int bytesBehind) {
@@ -27,6 +30,15 @@ final class BatchPlace {
     /** 0 if the field has another meaning. */
     static int bytesBehind(long field) {
         return isPlace(field) ? (int) field : 0;
+    }
+
+    /** The bytes of its batch behind the record at this position; 0 if it is not in a batch. */
+    public static int bytesBehind(ByteBuffer log, int position, int recordBytes) {
+        int sysFlag = log.getInt(position + RecordLayout.SYS_FLAG);
+        int field =
+                RecordLayout.preparedTransactionOffset(
+                        RecordLayout.bornHostBytes(sysFlag), RecordLayout.storeHostBytes(sysFlag));
+        return field + Long.BYTES > recordBytes ? 0 : bytesBehind(log.getLong(position + field));
     }
 
     private static boolean isPlace(long field) {

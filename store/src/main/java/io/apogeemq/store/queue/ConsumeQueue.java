@@ -611,6 +611,9 @@ public final class ConsumeQueue {
             return;
         }
         long newest = lastPhysicalOffset();
+        if (target.areAscending(newest)) {
+            return;
+        }
         long comparedBelow = from;
         for (int i = 0; i < inFiles; i++) {
             if (from + i >= comparedBelow && target.isSuspicious(i, newest)) {

@@ -54,6 +54,24 @@ public final class EntryBuffer {
         return length > 0 && length != ConsumeQueueEntry.NO_MESSAGE;
     }
 
+    /**
+     * The last entry from {@code from} and before {@code to} whose record ends within a physical offset, as
+     * the first one does. Any of them if entries are damaged.
+     */
+    public int lastWithin(long limit, int from, int to) {
+        int low = from;
+        int high = to - 1;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            if (physicalOffset(middle) + recordBytes(middle) <= limit) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
+    }
+
     static long physicalOffset(byte[] entries, int index) {
         return (long)
                 LONG.get(
@@ -98,6 +116,19 @@ public final class EntryBuffer {
     /** Drops the entries from an index on. */
     void cut(int index) {
         count = index;
+    }
+
+    /** Whether each entry has a record of its own, in order: a quick proof that none is suspicious. */
+    boolean areAscending(long newest) {
+        long end = 0;
+        for (int i = 0; i < count; i++) {
+            long physicalOffset = physicalOffset(i);
+            if (physicalOffset < end || physicalOffset > newest || !hasMessage(i)) {
+                return false;
+            }
+            end = physicalOffset + recordBytes(i);
+        }
+        return true;
     }
 
     /**

@@ -19,9 +19,9 @@ import java.util.function.LongSupplier;
  * Reads messages by queue and by physical offset: looks up the queue entries, applies the filter,
  * and returns leased slices of the log.
  *
- * <p>Every entry is checked against its record; entries that don't match are skipped and counted,
- * and so are damaged records. Checksums are verified only for records that are not {@link
- * RecordTrust trusted}.
+ * <p>Entries are checked against their records; those that don't match are restored or skipped,
+ * and damaged records are skipped. Of records that are {@link RecordTrust trusted}, no checksums are
+ * verified, and only the first and the last that a read takes from a batch are looked at.
  *
  * <p>Threads: any, no locks.
  */
@@ -35,6 +35,9 @@ public final class MessageReader {
      * disk, costs the other clients of the thread.
      */
     private static final long MAX_FILTER_NANOS = 10_000_000;
+
+    /** One gathering write takes 1,024 parts. A response with more would be copied. */
+    private static final int MAX_SLICES = 1000;
 
     /** Distance from the end of a queue within which entries always count as hot. */
     private static final long NEAR_ENTRIES = 4096;
@@ -157,7 +160,9 @@ public final class MessageReader {
                     boolean full =
                             slices.messages() > 0
                                     && (long) slices.bytes() + length > request.maxBytes();
-                    if (full || slices.messages() == request.maxMessages()) {
+                    if (full
+                            || slices.slices() == MAX_SLICES
+                            || slices.messages() == request.maxMessages()) {
                         return at + i - from;
                     }
                     boolean isIntact =
@@ -179,6 +184,9 @@ public final class MessageReader {
                     boolean mayEndHere = readsProperties && isIntact && !slices.endsInBatch();
                     if (mayEndHere && clock.nanoTime() - deadline > 0) {
                         return at + i - from + 1;
+                    }
+                    if (isIntact) {
+                        i += slices.addRestOfBatch(queue, at + i - from, entries, i, to, request);
                     }
                 }
             }

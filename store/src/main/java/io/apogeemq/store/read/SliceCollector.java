@@ -2,6 +2,7 @@ package io.apogeemq.store.read;
 
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.common.message.SysFlag;
+import io.apogeemq.store.commitlog.BatchPlace;
 import io.apogeemq.store.commitlog.CommitLog;
 import io.apogeemq.store.commitlog.RecordProbe;
 import io.apogeemq.store.commitlog.RecordScanner;
@@ -9,6 +10,7 @@ import io.apogeemq.store.commitlog.RecordScanner.RecordCheck;
 import io.apogeemq.store.file.MappedFile;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.queue.ConsumeQueue;
+import io.apogeemq.store.queue.EntryBuffer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +44,10 @@ final class SliceCollector {
 
     int messages() {
         return messages;
+    }
+
+    int slices() {
+        return slices.size() + (runIsOpen ? 1 : 0);
     }
 
     int bytes() {
@@ -79,6 +85,80 @@ final class SliceCollector {
         messages++;
         bytes += length;
         return true;
+    }
+
+    /**
+     * Adds the records that were sent in one batch with the one just added, as far as the request
+     * wants them. A batch is contiguous and belongs to one queue. So if the last of them matches its
+     * entry too, those in between need no check, which would cost a cache miss each.
+     *
+     * @param queueOffset of the record just added
+     * @param index of its entry
+     * @param to end of the entries to look at
+     * @return the number of records added
+     */
+    int addRestOfBatch(
+            ConsumeQueue queue,
+            long queueOffset,
+            EntryBuffer entries,
+            int index,
+            int to,
+            ReadRequest request) {
+        if (index + 1 == to || entries.physicalOffset(index + 1) != runEnd) {
+            return 0;
+        }
+        long limit =
+                runEnd
+                        + Math.min(
+                                restOfBatch(entries.recordBytes(index)),
+                                request.maxBytes() - bytes);
+        if (limit <= runEnd) {
+            return 0;
+        }
+        int wantedTo = index + 1 + Math.min(to - index - 1, request.maxMessages() - messages);
+        int last =
+                lastAccepted(
+                        request.filter(),
+                        entries,
+                        index,
+                        entries.lastWithin(limit, index, wantedTo));
+        int count = last - index;
+        long start = entries.physicalOffset(last);
+        int length = entries.recordBytes(last);
+        if (count == 0
+                || start < runEnd
+                || start > limit - length
+                || !isRecord(queue, queueOffset + count, start, length)) {
+            endsInBatch = false;
+            return 0;
+        }
+        messages += count;
+        bytes += (int) (start + length - runEnd);
+        runEnd = start + length;
+        return count;
+    }
+
+    /** The end of the entries behind {@code index}, up to {@code last}, whose tags are all accepted. */
+    private static int lastAccepted(EntryFilter tags, EntryBuffer entries, int index, int last) {
+        int at = tags == EntryFilter.ALL ? last : index;
+        while (at < last && tags.accepts(entries.tagsCode(at + 1))) {
+            at++;
+        }
+        return at;
+    }
+
+    /** Bytes of its batch behind the record just added; 0 if each record has to be read. */
+    private long restOfBatch(int length) {
+        long start = runEnd - length;
+        if (filter != PropertyFilter.ALL
+                || endsInBatch
+                || !trust.isTrusted(start)
+                || !trust.isNumberedByUs(start)) {
+            return 0;
+        }
+        int behind =
+                BatchPlace.bytesBehind(file.buffer(), (int) (start - file.firstOffset()), length);
+        return Math.min(behind, file.endOffset() - runEnd);
     }
 
     private boolean startRun(long physicalOffset, int length) {
