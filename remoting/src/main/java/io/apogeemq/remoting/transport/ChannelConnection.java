@@ -81,12 +81,7 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
         this.receiver = receiver;
         this.accepted = accepted;
         this.frameMemory = ioThread.frameMemory();
-        this.received =
-                new ReceivedBytes(
-                        ioThread.decoder(),
-                        channel.alloc(),
-                        frameMemory,
-                        remoteAddress.getAddress());
+        this.received = new ReceivedBytes(ioThread, channel, remoteAddress.getAddress());
         this.pendingCalls = new PendingCalls(channel.eventLoop(), remoteAddress);
         this.out = new OutboundBytes(channel, this, ioThread);
     }
@@ -104,6 +99,10 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
     @Override
     public boolean isWritable() {
         return channel.isWritable();
+    }
+
+    ReadBuffers readBuffers() {
+        return new ReadBuffers(received);
     }
 
     /** Number of reads that returned bytes. Call on the io thread. */

@@ -35,23 +35,19 @@ public final class Channels {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOCATOR, loops.allocator())
-                .childOption(ChannelOption.RECVBUF_ALLOCATOR, loops.readBuffers())
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark(options))
                 .childHandler(
                         new ChannelInitializer<>() {
                             @Override
                             protected void initChannel(Channel channel) {
                                 if (admit.test(channel)) {
-                                    channel.pipeline()
-                                            .addLast(
-                                                    new ChannelConnection(
-                                                            channel,
-                                                            (InetSocketAddress)
-                                                                    channel.remoteAddress(),
-                                                            options,
-                                                            receiver,
-                                                            loops.ioThreadState(),
-                                                            true));
+                                    equip(
+                                            channel,
+                                            (InetSocketAddress) channel.remoteAddress(),
+                                            loops,
+                                            options,
+                                            receiver,
+                                            true);
                                 } else {
                                     channel.close();
                                 }
@@ -73,24 +69,34 @@ public final class Channels {
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(timeout.toMillis()))
                 .option(ChannelOption.ALLOCATOR, loops.allocator())
-                .option(ChannelOption.RECVBUF_ALLOCATOR, loops.readBuffers())
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark(options))
                 .handler(
                         new ChannelInitializer<>() {
                             @Override
                             protected void initChannel(Channel channel) {
-                                channel.pipeline()
-                                        .addLast(
-                                                new ChannelConnection(
-                                                        channel,
-                                                        address,
-                                                        options,
-                                                        receiver,
-                                                        loops.ioThreadState(),
-                                                        false));
+                                equip(channel, address, loops, options, receiver, false);
                             }
                         })
                 .connect(address);
+    }
+
+    private static void equip(
+            Channel channel,
+            InetSocketAddress peer,
+            EventLoops loops,
+            ConnectionOptions options,
+            RequestReceiver receiver,
+            boolean accepted) {
+        ChannelConnection connection =
+                new ChannelConnection(
+                        channel, peer, options, receiver, loops.ioThreadState(), accepted);
+        channel.config()
+                .setRecvByteBufAllocator(
+                        connection
+                                .readBuffers()
+                                .maxMessagesPerRead(loops.transport().maxReadsInARow()));
+
+        channel.pipeline().addLast(connection);
     }
 
     private static WriteBufferWaterMark waterMark(ConnectionOptions options) {

@@ -2,12 +2,10 @@ package io.apogeemq.remoting.transport;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -135,11 +133,6 @@ public final class EventLoops implements AutoCloseable {
 
     Class<? extends Channel> clientChannel() {
         return transport.clientChannel();
-    }
-
-    /** Determines the size of read buffers and the number of consecutive reads. */
-    RecvByteBufAllocator readBuffers() {
-        return new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(transport.maxReadsInARow());
     }
 
     /** Stops and joins the threads, and releases their memory. */

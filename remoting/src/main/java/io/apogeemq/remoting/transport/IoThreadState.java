@@ -3,8 +3,11 @@ package io.apogeemq.remoting.transport;
 import io.apogeemq.remoting.command.FrameDecoder;
 import io.apogeemq.remoting.command.FrameEncoder;
 import io.apogeemq.remoting.command.HeaderLayouts;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.unix.IovArray;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /**
  * State shared by the connections of one io thread: objects that are used only while a frame is
@@ -15,11 +18,16 @@ import io.netty.channel.unix.IovArray;
 final class IoThreadState {
     private static final int MAX_PARTS = 1024; // IOV_MAX of Linux
 
+    private static final int MIN_KEPT_FRAME_BYTES = 128 * 1024;
+    private static final int MAX_KEPT_FRAME_BYTES = 2 << 20;
+    private static final int KEPT_FRAME_MILLIS = 1000;
+
     private final FrameDecoder decoder =
             new FrameDecoder(FrameDecoder.MAX_FRAME_BYTES, new HeaderLayouts());
     private final FrameEncoder encoder = new FrameEncoder();
     private final ByteBufAllocator allocator;
     private final FrameMemory frameMemory;
+    private ByteBuf largeFrame; // null: none; free if nobody else has a reference
     private IovArray iov; // created on first use, with epoll only
     private OutboundBatch spare; // null: in use
 
@@ -62,6 +70,35 @@ final class IoThreadState {
         }
     }
 
+    /**
+     * Returns an empty buffer for a frame, usually the same one for large frames. They come in series, and
+     * the pool would get fresh memory from the system for each.
+     *
+     * @param thread this io thread
+     */
+    ByteBuf frameBuffer(int bytes, ScheduledExecutorService thread) {
+        if (bytes < MIN_KEPT_FRAME_BYTES
+                || bytes > MAX_KEPT_FRAME_BYTES
+                || (largeFrame != null && largeFrame.refCnt() > 1)) {
+            return allocator.ioBuffer(bytes);
+        }
+        if (largeFrame == null || largeFrame.capacity() < bytes) {
+            if (largeFrame == null) {
+                thread.schedule(this::releaseLargeFrame, KEPT_FRAME_MILLIS, TimeUnit.MILLISECONDS);
+            }
+            releaseLargeFrame();
+            largeFrame = allocator.ioBuffer(bytes + bytes / 8);
+        }
+        return largeFrame.clear().retain();
+    }
+
+    private void releaseLargeFrame() {
+        if (largeFrame != null) {
+            largeFrame.release();
+            largeFrame = null;
+        }
+    }
+
     /** For the parts of a gathering write. */
     IovArray iov() {
         if (iov == null) {
@@ -72,6 +109,7 @@ final class IoThreadState {
 
     /** Releases the memory, when the io thread has ended. */
     void release() {
+        releaseLargeFrame();
         if (spare != null) {
             spare.release();
             spare = null;

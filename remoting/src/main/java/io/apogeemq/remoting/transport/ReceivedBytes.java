@@ -3,23 +3,27 @@ package io.apogeemq.remoting.transport;
 import io.apogeemq.remoting.command.FrameDecoder;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
 import java.net.InetAddress;
 
 /**
  * Received bytes that are not yet handled, split into frames. Frames are decoded in the read
- * buffer; only an incomplete frame at its end is copied, into a buffer of exactly its size, once
- * {@link FrameMemory} has room.
+ * buffer; only an incomplete frame at its end is copied, into a buffer of its own, once {@link
+ * FrameMemory} has room. If much of it is missing, that is read straight into this buffer.
  *
  * <p>Detached frames point into their buffer, so a buffer is neither modified nor grown after a
- * frame was decoded from it.
+ * frame was decoded from it, until they are released.
  *
  * <p>Threads: confined to the connection's io thread.
  */
 final class ReceivedBytes {
 
+    /** A shorter rest is read together with the frames behind it. */
+    private static final int LARGE_REST_BYTES = 64 * 1024;
+
+    private final IoThreadState ioThread;
     private final FrameDecoder decoder;
-    private final ByteBufAllocator allocator;
+    private final Channel channel;
     private final FrameMemory memory;
     private final InetAddress peer;
 
@@ -29,23 +33,41 @@ final class ReceivedBytes {
     /** Unhandled bytes after it; null: none. */
     private ByteBuf read;
 
+    /** The part of the incomplete frame that the next read goes to; null: it has its own buffer. */
+    private ByteBuf rest;
+
     private int takenBytes; // of the memory, for the incomplete frame
     private boolean lacksMemory;
 
-    ReceivedBytes(
-            FrameDecoder decoder,
-            ByteBufAllocator allocator,
-            FrameMemory memory,
-            InetAddress peer) {
-        this.decoder = decoder;
-        this.allocator = allocator;
-        this.memory = memory;
+    ReceivedBytes(IoThreadState ioThread, Channel channel, InetAddress peer) {
+        this.ioThread = ioThread;
+        this.decoder = ioThread.decoder();
+        this.channel = channel;
+        this.memory = ioThread.frameMemory();
         this.peer = peer;
     }
 
+    /** The buffer for the next read if much of a frame is missing, else null. The caller owns it. */
+    ByteBuf restOfLargeFrame() {
+        int missing =
+                incomplete == null || read != null ? 0 : takenBytes - incomplete.readableBytes();
+        rest =
+                missing < LARGE_REST_BYTES
+                        ? null
+                        : incomplete.slice(incomplete.writerIndex(), missing).clear().retain();
+        return rest;
+    }
+
     /** Adds a read buffer, taking it over. */
+    @SuppressWarnings("ReferenceEquality") // equals compares the content
     void add(ByteBuf bytes) {
-        read = read == null ? bytes : joined(read, bytes);
+        if (bytes == rest) {
+            incomplete.writerIndex(incomplete.writerIndex() + bytes.readableBytes());
+            bytes.release();
+            rest = null;
+        } else {
+            read = read == null ? bytes : joined(read, bytes);
+        }
     }
 
     /**
@@ -66,7 +88,7 @@ final class ReceivedBytes {
             if (!takeMemory(frameBytes)) {
                 return null;
             }
-            incomplete = allocator.ioBuffer(frameBytes);
+            incomplete = ioThread.frameBuffer(frameBytes, channel.eventLoop());
         }
         completeFrame();
         RemotingCommand command = decoder.decode(incomplete);
@@ -122,7 +144,7 @@ final class ReceivedBytes {
     private ByteBuf joined(ByteBuf first, ByteBuf second) {
         int bytes = first.readableBytes() + second.readableBytes();
         try {
-            ByteBuf joined = allocator.ioBuffer(bytes).writeBytes(first).writeBytes(second);
+            ByteBuf joined = channel.alloc().ioBuffer(bytes).writeBytes(first).writeBytes(second);
             first.release();
             return joined;
         } finally {
@@ -149,6 +171,7 @@ final class ReceivedBytes {
 
     /** Releases everything, handled or not. */
     void release() {
+        rest = null;
         giveMemoryBack();
         lacksMemory = false;
         if (incomplete != null) {

@@ -22,6 +22,7 @@ class ReceivedBytesTest {
     private static final int READ_BYTES = 64 * 1024;
 
     private final PooledByteBufAllocator allocator = new PooledByteBufAllocator(true);
+    private final IoThreadState ioThread = new IoThreadState(allocator, new FrameMemory(64 << 20));
     private final List<RemotingCommand> kept = new ArrayList<>();
     private int handled;
     private boolean keeps;
@@ -59,7 +60,7 @@ class ReceivedBytesTest {
                                 InetSocketAddress.createUnresolved("peer", 1),
                                 ConnectionOptions.DEFAULT,
                                 new Receiver(channel),
-                                new IoThreadState(allocator, new FrameMemory(64 * 1024 * 1024)),
+                                ioThread,
                                 true));
         return channel;
     }
@@ -128,6 +129,7 @@ class ReceivedBytesTest {
             command.release();
         }
         channel.close();
+        ioThread.release();
         assertEquals(0, pinnedBytes());
     }
 
