@@ -41,22 +41,17 @@ public final class MessageProperties {
 
     private final String[] given; // null: still to be parsed from the text
     private final byte[] text; // null: not needed
-    private final int textStart;
-    private final int textBytes;
+
     private volatile String[] parsed; // null until needed
 
     private MessageProperties(String[] entries) {
         this.given = entries;
         this.text = null;
-        this.textStart = 0;
-        this.textBytes = 0;
     }
 
-    private MessageProperties(byte[] text, int textStart, int textBytes) {
+    private MessageProperties(byte[] text) {
         this.given = null;
         this.text = text;
-        this.textStart = textStart;
-        this.textBytes = textBytes;
     }
 
     public static MessageProperties of(Map<String, String> values) {
@@ -103,8 +98,8 @@ public final class MessageProperties {
      *
      * @param bytes not copied, and must not be modified
      */
-    static MessageProperties parseLater(byte[] bytes, int offset, int length) {
-        return length == 0 ? EMPTY : new MessageProperties(bytes, offset, length);
+    static MessageProperties parseLater(byte[] bytes) {
+        return bytes.length == 0 ? EMPTY : new MessageProperties(bytes);
     }
 
     public Optional<String> get(String name) {
@@ -214,7 +209,7 @@ public final class MessageProperties {
         }
         String[] entries = parsed;
         if (entries == null) { // threads that get here together parse the same
-            entries = entriesOf(new String(text, textStart, textBytes, StandardCharsets.UTF_8));
+            entries = entriesOf(new String(text, StandardCharsets.UTF_8));
             parsed = entries;
         }
         return entries;

@@ -1,10 +1,13 @@
 package io.apogeemq.common.message;
 
 import io.apogeemq.common.error.ErrorCategory;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,9 +28,23 @@ import java.util.List;
  * anything is allocated.
  */
 public final class RecordDecoder {
+    private static final VarHandle SHORT =
+            MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle INT =
+            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle LONG =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+    /** Holds many small records, and stays in the processor's first cache. */
+    private static final int WINDOW_BYTES = 4096;
+
     private final ByteBuffer in;
-    private int at; // position of the next field
-    private int end; // of the record
+
+    /** A copy of a part of the buffer. Fields are read much faster from an array. */
+    private byte[] window = {};
+
+    private int windowStart; // position in the buffer
+    private int windowEnd;
 
     // of the previous record, which are usually those of the next one
     private String topic = "";
@@ -64,72 +81,86 @@ public final class RecordDecoder {
         if (available < RecordLayout.MIN_RECORD_BYTES) {
             throw damaged("record", available + " bytes left, fewer than any record");
         }
-        int recordBytes = in.getInt(start);
+        int recordBytes = intAt(show(start, Integer.BYTES));
         if (recordBytes < RecordLayout.MIN_RECORD_BYTES || recordBytes > available) {
             throw damaged("total size", "'" + recordBytes + "' of " + available + " bytes left");
         }
-        end = start + recordBytes;
+
         MessageExt message = read(start, recordBytes);
-        in.position(end);
+        in.position(start + recordBytes);
         return message;
     }
 
     private MessageExt read(int start, int recordBytes) {
-        int magic = in.getInt(start + RecordLayout.MAGIC);
+        int at = show(start, Math.min(recordBytes, WINDOW_BYTES));
+        int magic = intAt(at + RecordLayout.MAGIC);
         if (magic != RecordLayout.MAGIC_V1 && magic != RecordLayout.MAGIC_V2) {
             throw damaged("magic", "'" + Integer.toHexString(magic) + "' is no message record");
         }
-        int sysFlag = in.getInt(start + RecordLayout.SYS_FLAG);
-        at = start + RecordLayout.BORN_HOST;
-        InetSocketAddress born = host(bornHost, RecordLayout.bornHostBytes(sysFlag));
-        long storeTimestamp = in.getLong(skip(Long.BYTES, "store timestamp"));
-        InetSocketAddress store = host(storeHost, RecordLayout.storeHostBytes(sysFlag));
-        int reconsumeTimes = in.getInt(skip(Integer.BYTES, "reconsume times"));
-        long preparedTransactionOffset = in.getLong(skip(Long.BYTES, "transaction offset"));
-        byte[] body = body(in.getInt(skip(Integer.BYTES, "body length")));
-        int topicLength =
-                magic == RecordLayout.MAGIC_V1
-                        ? in.get(skip(Byte.BYTES, "topic length"))
-                        : in.getShort(skip(Short.BYTES, "topic length"));
-        int topicAt = skip(topicLength, "topic");
-        int propertiesLength = in.getShort(skip(Short.BYTES, "properties length"));
-        int propertiesAt = skip(propertiesLength, "properties") - topicAt;
-        byte[] texts = new byte[propertiesAt + propertiesLength]; // one copy for both
-        in.get(topicAt, texts);
+        int sysFlag = intAt(at + RecordLayout.SYS_FLAG);
+        int bornBytes = RecordLayout.bornHostBytes(sysFlag);
+        int storeBytes = RecordLayout.storeHostBytes(sysFlag);
+        int headerBytes =
+                fitting(RecordLayout.headerBytes(bornBytes, storeBytes), recordBytes, "hosts");
+        InetSocketAddress born = host(bornHost, at + RecordLayout.BORN_HOST, bornBytes);
+        InetSocketAddress store =
+                host(storeHost, at + RecordLayout.storeHost(bornBytes), storeBytes);
+        int bodyLength =
+                fitting(
+                        intAt(at + RecordLayout.bodyLength(bornBytes, storeBytes)),
+                        recordBytes - headerBytes,
+                        "body");
+        byte[] body = copy(start + headerBytes, bodyLength);
+        int textsAt = headerBytes + bodyLength;
+        MessageProperties properties =
+                recordBytes <= WINDOW_BYTES
+                        ? readTexts(magic, window, at + textsAt, at + recordBytes)
+                        : readTexts(
+                                magic,
+                                copy(start + textsAt, recordBytes - textsAt),
+                                0,
+                                recordBytes - textsAt);
         return new MessageExt(
-                topic(texts, topicLength),
-                in.getInt(start + RecordLayout.QUEUE_ID),
-                in.getLong(start + RecordLayout.QUEUE_OFFSET),
-                in.getLong(start + RecordLayout.PHYSICAL_OFFSET),
-                in.getInt(start + RecordLayout.FLAG),
+                topic,
+                intAt(at + RecordLayout.QUEUE_ID),
+                longAt(at + RecordLayout.QUEUE_OFFSET),
+                longAt(at + RecordLayout.PHYSICAL_OFFSET),
+                intAt(at + RecordLayout.FLAG),
                 sysFlag,
-                in.getLong(start + RecordLayout.BORN_TIMESTAMP),
+                longAt(at + RecordLayout.BORN_TIMESTAMP),
                 born,
-                storeTimestamp,
+                longAt(at + RecordLayout.storeTimestamp(bornBytes)),
                 store,
-                reconsumeTimes,
-                preparedTransactionOffset,
-                in.getInt(start + RecordLayout.BODY_CRC),
+                intAt(at + RecordLayout.reconsumeTimes(bornBytes, storeBytes)),
+                longAt(at + RecordLayout.preparedTransactionOffset(bornBytes, storeBytes)),
+                intAt(at + RecordLayout.BODY_CRC),
                 body,
-                MessageProperties.parseLater(
-                        texts, propertiesAt, RecordLayout.ownProperties(texts, propertiesAt)),
+                properties,
                 recordBytes);
     }
 
-    private String topic(byte[] texts, int length) {
-        if (!Arrays.equals(texts, 0, length, topicBytes, 0, topicBytes.length)) {
-            topicBytes = Arrays.copyOf(texts, length);
+    /** Reads what follows the body: sets {@link #topic}, and returns the properties. */
+    private MessageProperties readTexts(int magic, byte[] bytes, int from, int end) {
+        int topicAt =
+                from + fitting(RecordLayout.topicLengthBytes(magic), end - from, "topic length");
+        int topicLength =
+                magic == RecordLayout.MAGIC_V1 ? bytes[from] : (short) SHORT.get(bytes, from);
+        int topicEnd = topicAt + fitting(topicLength, end - topicAt, "topic");
+        if (!Arrays.equals(bytes, topicAt, topicEnd, topicBytes, 0, topicBytes.length)) {
+            topicBytes = Arrays.copyOfRange(bytes, topicAt, topicEnd);
             topic = new String(topicBytes, StandardCharsets.UTF_8);
         }
-        return topic;
+        int at = topicEnd + fitting(Short.BYTES, end - topicEnd, "properties length");
+        int length = fitting((short) SHORT.get(bytes, topicEnd), end - at, "properties");
+        return MessageProperties.parseLater(
+                Arrays.copyOfRange(bytes, at, at + RecordLayout.ownProperties(bytes, at, length)));
     }
 
-    private InetSocketAddress host(HostField field, int hostBytes) {
-        int position = skip(hostBytes, field.name);
+    private InetSocketAddress host(HostField field, int position, int hostBytes) {
         if (hostBytes != RecordLayout.IPV4_HOST_BYTES) {
             return hostAt(position, hostBytes, field.name);
         }
-        long encoded = in.getLong(position);
+        long encoded = longAt(position);
         if (field.host == null || field.encoded != encoded) {
             field.host = hostAt(position, hostBytes, field.name);
             field.encoded = encoded;
@@ -138,9 +169,8 @@ public final class RecordDecoder {
     }
 
     private InetSocketAddress hostAt(int position, int hostBytes, String field) {
-        byte[] address = new byte[hostBytes - Integer.BYTES];
-        in.get(position, address);
-        int port = in.getInt(position + address.length);
+        byte[] address = Arrays.copyOfRange(window, position, position + hostBytes - Integer.BYTES);
+        int port = intAt(position + address.length);
         if (port < 0 || port > 0xFFFF) {
             throw damaged(field, "port '" + port + "'");
         }
@@ -151,21 +181,44 @@ public final class RecordDecoder {
         }
     }
 
-    private byte[] body(int length) {
-        int position = skip(length, "body");
-        byte[] body = new byte[length];
-        in.get(position, body);
-        return body;
+    /** Moves the window forward if it lacks some of these bytes; returns their index in it. */
+    private int show(int position, int length) {
+        if (position + length > windowEnd) {
+            int bytes = Math.min(WINDOW_BYTES, in.limit() - position);
+            if (window.length < bytes) {
+                window = new byte[bytes];
+            }
+            in.get(position, window, 0, bytes);
+            windowStart = position;
+            windowEnd = position + bytes;
+        }
+        return position - windowStart;
     }
 
-    /** Checks that the record has the next field, and returns its position. */
-    private int skip(int length, String field) {
-        int position = at;
-        if (length < 0 || length > end - position) {
-            throw damaged(field, "length '" + length + "' of " + (end - position) + " bytes left");
+    private byte[] copy(int position, int length) {
+        if (position + length <= windowEnd) {
+            return Arrays.copyOfRange(
+                    window, position - windowStart, position - windowStart + length);
         }
-        at = position + length;
-        return position;
+        byte[] copy = new byte[length];
+        in.get(position, copy);
+        return copy;
+    }
+
+    private int intAt(int index) {
+        return (int) INT.get(window, index);
+    }
+
+    private long longAt(int index) {
+        return (long) LONG.get(window, index);
+    }
+
+    /** Returns the length of a field, if the record has room for it. */
+    private static int fitting(int length, int left, String field) {
+        if (length < 0 || length > left) {
+            throw damaged(field, "length '" + length + "' of " + left + " bytes left");
+        }
+        return length;
     }
 
     private static RecordFormatException damaged(String field, String problem) {

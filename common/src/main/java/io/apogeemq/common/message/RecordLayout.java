@@ -1,7 +1,9 @@
 package io.apogeemq.common.message;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 
 /**
  * The format of a message record in the CommitLog.
@@ -70,9 +72,10 @@ public final class RecordLayout {
     /** Size of the property at the end of a record that holds its checksum. */
     public static final int RECORD_CRC_BYTES = 20;
 
-    private static final byte[] CRC_START =
-            (PropertyKeys.RECORD_CRC + MessageProperties.NAME_END)
-                    .getBytes(StandardCharsets.US_ASCII);
+    private static final VarHandle LONG =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+    private static final long CRC_NAME =
+            (long) LONG.get(PropertyKeys.RECORD_CRC.getBytes(StandardCharsets.US_ASCII), 0);
 
     /** Size of a blank filler; this much always stays free at the end of a file. */
     public static final int BLANK_BYTES = 8;
@@ -88,17 +91,17 @@ public final class RecordLayout {
 
     /** Length of the properties without the record checksum. */
     public static int ownProperties(byte[] properties) {
-        return ownProperties(properties, 0);
+        return ownProperties(properties, 0, properties.length);
     }
 
-    /** The same for properties that begin at {@code start} and end with the array. */
-    static int ownProperties(byte[] bytes, int start) {
-        int own = bytes.length - RECORD_CRC_BYTES;
+    /** The same for properties within an array. */
+    static int ownProperties(byte[] bytes, int start, int length) {
+        int own = length - RECORD_CRC_BYTES;
         boolean hasCrc =
-                own >= start
-                        && Arrays.equals(
-                                bytes, own, own + CRC_START.length, CRC_START, 0, CRC_START.length);
-        return (hasCrc ? own : bytes.length) - start;
+                own >= 0
+                        && (long) LONG.get(bytes, start + own) == CRC_NAME
+                        && bytes[start + own + Long.BYTES] == MessageProperties.NAME_END;
+        return hasCrc ? own : length;
     }
 
     public static int bornHostBytes(int sysFlag) {

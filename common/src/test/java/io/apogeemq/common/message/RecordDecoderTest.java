@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.AlphaChars;
@@ -72,6 +73,51 @@ class RecordDecoderTest {
     @Property(tries = 200)
     void garbageIsAlwaysAnError(@ForAll @Size(min = 1, max = 300) byte[] garbage) {
         assertThrows(RecordFormatException.class, () -> RecordDecoder.decodeAll(garbage));
+    }
+
+    @Test
+    void readsRecordsOfAnySizeBehindEachOther() {
+        long seed = System.nanoTime();
+        System.out.println("seed " + seed);
+        Random random = new Random(seed);
+        List<InetSocketAddress> hosts =
+                List.of(new InetSocketAddress("127.0.0.1", 1), new InetSocketAddress("::1", 2));
+        List<byte[]> records = new ArrayList<>();
+        ByteBuffer all = ByteBuffer.allocateDirect(8 << 20).position(3);
+        while (all.remaining() > 20_000) {
+            byte[] body = new byte[random.nextInt(1 << random.nextInt(14))];
+            random.nextBytes(body);
+            String topic =
+                    "t".repeat(1 + random.nextInt(1 << random.nextInt(8))) + random.nextInt(2);
+            MessageProperties properties =
+                    MessageProperties.parse(
+                            "p\u0001" + "v".repeat(random.nextInt(1 << random.nextInt(14))));
+            byte[] record =
+                    RecordEncoder.encode(
+                            new MessageExt(
+                                    topic,
+                                    1,
+                                    records.size(),
+                                    all.position(),
+                                    2,
+                                    0,
+                                    3,
+                                    hosts.get(random.nextInt(2)),
+                                    4,
+                                    hosts.get(random.nextInt(2)),
+                                    5,
+                                    6,
+                                    MessageExt.crcOf(body),
+                                    body,
+                                    properties,
+                                    0));
+            records.add(record);
+            all.put(record);
+        }
+
+        List<MessageExt> decoded = RecordDecoder.decodeAll(all.flip().position(3));
+
+        assertArrayEquals(records.toArray(), decoded.stream().map(RecordEncoder::encode).toArray());
     }
 
     @Test
