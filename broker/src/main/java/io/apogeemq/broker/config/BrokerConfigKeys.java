@@ -189,7 +189,7 @@ public final class BrokerConfigKeys {
                     .build();
     public static final ConfigKey MAX_TRANSFER_BYTES =
             ConfigKey.bytes("maxTransferBytesOnMessageInMemory")
-                    .defaultsTo(256 << 10)
+                    .defaultsTo(1 << 20)
                     .range(1024, 16 << 20)
                     .means(
                             "maximum size of a pull; the first message is returned whatever its"
@@ -197,8 +197,8 @@ public final class BrokerConfigKeys {
                     .build();
     public static final ConfigKey MAX_TRANSFER_COUNT =
             ConfigKey.integer("maxTransferCountOnMessageInMemory")
-                    .defaultsTo(1024)
-                    .range(1, 1024)
+                    .defaultsTo(4096)
+                    .range(1, 4096)
                     .means("maximum number of messages per pull")
                     .build();
 
