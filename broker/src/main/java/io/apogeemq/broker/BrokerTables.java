@@ -12,6 +12,7 @@ import io.apogeemq.broker.group.RebalanceNotice;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.LogTruncation;
 import io.apogeemq.broker.offset.OffsetFile;
+import io.apogeemq.broker.replication.MasterTables;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.topic.SystemTopics;
 import io.apogeemq.broker.topic.TopicChangeListener;
@@ -20,6 +21,8 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
+import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageStore;
 import java.io.IOException;
@@ -30,6 +33,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The tables of a broker: settings, topics, groups, connected clients, offsets, queue locks,
@@ -142,6 +146,14 @@ record BrokerTables(
         } catch (IOException e) {
             throw new UncheckedIOException("'" + marker + "' can't be written, check the disk", e);
         }
+    }
+
+    /** Serves these tables, and the progress of deliveries, to the other brokers of the group. */
+    MasterTables forReplicas(
+            MessageStore store,
+            Supplier<DelayOffsetTable> delayOffsets,
+            Supplier<ReplicaTables.Timers> timers) {
+        return new MasterTables(store, topics, groups, offsets, offsetFile, delayOffsets, timers);
     }
 
     /** Groups with settings or a retry topic. */

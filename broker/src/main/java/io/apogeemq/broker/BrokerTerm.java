@@ -196,6 +196,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                                                     tables,
                                                     store,
                                                     client,
+                                                    members,
                                                     election,
                                                     storeChanges,
                                                     machine)));

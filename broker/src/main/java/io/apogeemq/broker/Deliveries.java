@@ -52,9 +52,7 @@ final class Deliveries implements AutoCloseable {
             ScheduledExecutorService scheduler,
             Clock clock,
             Loops loops) {
-        HostAddress host =
-                HostAddress.of(
-                        config.identity().inetAddress().getAddress(), config.identity().port());
+        HostAddress host = config.identity().storeHost();
         this.copier =
                 new MessageCopier(store, host, topic -> tables.topics().find(topic).isPresent());
         this.timer = new TimerThread(clock, loops);

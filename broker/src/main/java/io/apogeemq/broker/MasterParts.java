@@ -8,7 +8,6 @@ import io.apogeemq.broker.group.LockKeeper;
 import io.apogeemq.broker.group.RetryRules;
 import io.apogeemq.broker.lock.LockJournal;
 import io.apogeemq.broker.redrive.RedriveProcessor;
-import io.apogeemq.broker.replication.MasterTables;
 import io.apogeemq.broker.replication.Replication;
 import io.apogeemq.broker.retry.SendBackProcessor;
 import io.apogeemq.broker.send.AckPolicy;
@@ -59,9 +58,7 @@ final class MasterParts implements AutoCloseable {
         this.ackPolicy =
                 new AckPolicy(
                         config.send(), store.confirmed(), replication.replicas(), scheduler, clock);
-        HostAddress host =
-                HostAddress.of(
-                        config.identity().inetAddress().getAddress(), config.identity().port());
+        HostAddress host = config.identity().storeHost();
         this.lockJournal =
                 config.failover()
                         .map(it -> new LockJournal(tables.locks(), store, host, ackPolicy));
@@ -118,14 +115,7 @@ final class MasterParts implements AutoCloseable {
                 new TimerAdmin(store, deliveries.timers(), config.identity().brokerName()),
                 deliveries.transactions().admin(),
                 new RedriveProcessor(deliveries.redrives()),
-                new MasterTables(
-                        store,
-                        tables.topics(),
-                        tables.groups(),
-                        tables.offsets(),
-                        tables.offsetFile(),
-                        deliveries::progress,
-                        deliveries.timers()::delivered));
+                tables.forReplicas(store, deliveries::progress, deliveries.timers()::delivered));
     }
 
     LockKeeper lockKeeper() {

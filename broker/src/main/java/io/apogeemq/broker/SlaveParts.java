@@ -5,7 +5,6 @@ import io.apogeemq.broker.failover.Election;
 import io.apogeemq.broker.persist.JsonTable;
 import io.apogeemq.broker.replication.Follower;
 import io.apogeemq.broker.replication.GroupMembers;
-import io.apogeemq.broker.replication.MasterTables;
 import io.apogeemq.broker.replication.StoreChanges;
 import io.apogeemq.broker.replication.TableCopies;
 import io.apogeemq.remoting.client.Caller;
@@ -33,16 +32,12 @@ final class SlaveParts implements AutoCloseable {
             BrokerTables tables,
             MessageStore store,
             Caller client,
+            GroupMembers members,
             Optional<Election> election,
             StoreChanges changes,
             Machine machine) {
         this.client = client;
-        this.members =
-                new GroupMembers(
-                        config.identity(),
-                        config.registration().nameServers(),
-                        client,
-                        machine.clock());
+        this.members = members;
         this.follower =
                 new Follower(
                         config.identity(),
@@ -68,14 +63,8 @@ final class SlaveParts implements AutoCloseable {
                         machine);
         this.processors =
                 new BrokerRequests.SlaveProcessors(
-                        new MasterTables(
-                                store,
-                                tables.topics(),
-                                tables.groups(),
-                                tables.offsets(),
-                                tables.offsetFile(),
-                                tableCopies::delayOffsets,
-                                () -> ReplicaTables.Timers.NONE),
+                        tables.forReplicas(
+                                store, tableCopies::delayOffsets, () -> ReplicaTables.Timers.NONE),
                         timers,
                         config.identity().brokerId() == 0);
     }

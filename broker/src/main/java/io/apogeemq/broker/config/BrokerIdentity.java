@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigProblem;
+import io.apogeemq.store.append.HostAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -51,6 +52,11 @@ public record BrokerIdentity(
                                     "start",
                                     "is '" + ip + "', which cannot be looked up; use an address")));
         }
+    }
+
+    /** That address with the port, as records have it. */
+    public HostAddress storeHost() {
+        return HostAddress.of(inetAddress().getAddress(), port);
     }
 
     /** {@code ip:port} for clients. */

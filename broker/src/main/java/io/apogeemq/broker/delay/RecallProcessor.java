@@ -46,7 +46,7 @@ public final class RecallProcessor implements RequestProcessor {
         this.timers = timers;
         this.brokerName = identity.brokerName();
         this.regionId = regionId;
-        this.host = HostAddress.of(identity.inetAddress().getAddress(), identity.port());
+        this.host = identity.storeHost();
         this.clock = clock;
     }
 

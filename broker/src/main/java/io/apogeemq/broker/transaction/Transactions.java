@@ -13,7 +13,6 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
-import io.apogeemq.store.append.HostAddress;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
@@ -53,13 +52,7 @@ public final class Transactions implements AutoCloseable {
         this.offsets = broker.offsets;
         this.store = broker.store;
         HalfReader reader = new HalfReader(store);
-        this.opRecords =
-                new OpRecords(
-                        halves,
-                        store,
-                        offsets,
-                        HostAddress.of(identity.inetAddress().getAddress(), identity.port()),
-                        broker.clock);
+        this.opRecords = new OpRecords(halves, store, offsets, identity.storeHost(), broker.clock);
         new HalfRecovery(store, offsets, halves, opRecords).run(copiedBelow);
         TimerThread.Task recording = timer.add("op records", opRecords);
         HalfEnding ending =
