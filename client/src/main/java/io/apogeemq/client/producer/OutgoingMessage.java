@@ -115,7 +115,9 @@ final class OutgoingMessage {
         for (Message message : messages) {
             String id = idOf(message, keys);
             checkProperties(message, id);
-            encode(message, id, message.body(), encoder);
+            encoder.begin(message.flag(), message.body());
+            forEachProperty(message, id, encoder::property);
+            encoder.end();
             ids.add(id);
         }
         if (encoder.length() > maxBytes) {
@@ -163,14 +165,17 @@ final class OutgoingMessage {
                 true);
     }
 
-    /** Appends a message to the body of a batch. */
+    /** Appends a message to an automatic batch, without the default value of WAIT. */
     static void encode(PendingSend send, BatchEncoder encoder) {
-        encode(send.message(), send.id(), send.body(), encoder);
-    }
-
-    private static void encode(Message message, String id, byte[] body, BatchEncoder encoder) {
-        encoder.begin(message.flag(), body);
-        forEachProperty(message, id, encoder::property);
+        encoder.begin(send.message().flag(), send.body());
+        forEachProperty(
+                send.message(),
+                send.id(),
+                (name, value) -> {
+                    if (!name.equals(PropertyKeys.WAIT) || !value.equals("true")) {
+                        encoder.property(name, value);
+                    }
+                });
         encoder.end();
     }
 

@@ -453,7 +453,7 @@ public final class Producer implements AutoCloseable {
         private int maxInFlightMessages = 4096;
         private long maxInFlightBytes = 64L * 1024 * 1024;
         private Duration linger = Duration.ZERO;
-        private int maxBatchMessages = 256;
+        private int maxBatchMessages = 1024;
         private int maxBatchBytes = 256 * 1024;
         private Optional<String> traceTopic = Optional.empty();
 
@@ -545,7 +545,7 @@ public final class Producer implements AutoCloseable {
         }
 
         /**
-         * Maximum messages and bytes that the producer sends in one batch; 256 and 256 KiB. With 1
+         * Maximum messages and bytes that the producer sends in one batch; 1,024 and 256 KiB. With 1
          * message it makes no batches.
          */
         public Builder maxBatch(int messages, int bytes) {

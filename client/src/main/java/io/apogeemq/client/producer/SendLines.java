@@ -110,7 +110,9 @@ final class SendLines {
     private void addTo(TopicRoute route, PendingSend send, Optional<QueueSelector> selector) {
         List<MessageQueue> queues = route.publishQueues();
         boolean hasOneQueue = queues.size() == 1;
-        hadOneQueue = hasOneQueue;
+        if (hadOneQueue != hasOneQueue) {
+            hadOneQueue = hasOneQueue;
+        }
         if (selector.isEmpty()) {
             // With a single queue, messages with and without a selector stay in order, too.
             (hasOneQueue ? lineOf(queues.get(0)) : anyQueue).add(send);
