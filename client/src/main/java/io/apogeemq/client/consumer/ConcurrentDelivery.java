@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
@@ -19,8 +20,10 @@ import java.util.function.Consumer;
  * Delivers messages to the listener on several threads, in any order.
  *
  * <p>A thread takes messages of a queue until none are left. Before each call of the listener, which
- * may take long, it calls another thread for the messages that remain. So a fast listener is served
- * by few threads that seldom wait, and a slow one by all.
+ * may take long, it calls another thread for the messages that remain, so a slow listener is served
+ * by all threads. For a very fast one, waking threads and reading the clock would cost more than the
+ * calls. After a series of quick calls their queue joins a <em>sprint</em>: its threads do neither for a
+ * few milliseconds. The timer ends the sprint, and calls threads for whatever waits then.
  *
  * <p>Failed messages go back to the broker, as do those of a call that takes longer than the consume
  * timeout. Without {@link SendBack}, and those that no broker takes, are delivered again from here
@@ -32,6 +35,14 @@ import java.util.function.Consumer;
 final class ConcurrentDelivery implements Delivery {
     /** How long a thread stays with a queue while others may wait. */
     private static final long STRETCH_NANOS = Duration.ofMillis(1).toNanos();
+
+    /** So many calls within {@link #QUICK_SERIES_NANOS} start a sprint. */
+    private static final int QUICK_SERIES = 128;
+
+    private static final long QUICK_SERIES_NANOS = QUICK_SERIES * 1_000L;
+
+    /** If a fast listener suddenly blocks, the messages behind it wait until the sprint ends. */
+    private static final Duration SPRINT = Duration.ofMillis(10);
 
     /** Checks for late calls per consume timeout: they end at most a quarter of it too late. */
     private static final int CHECKS_PER_TIMEOUT = 4;
@@ -45,6 +56,11 @@ final class ConcurrentDelivery implements Delivery {
     private final ConsumerTimings timings;
     private final Clock clock;
     private final Set<Worker> workers = ConcurrentHashMap.newKeySet();
+
+    /** Number of the present sprint, or of the next one if there is none. */
+    private final AtomicLong sprint = new AtomicLong(1);
+
+    private final AtomicLong lastStarted = new AtomicLong();
     private final Registration lateCalls;
 
     ConcurrentDelivery(
@@ -115,13 +131,27 @@ final class ConcurrentDelivery implements Delivery {
                 });
     }
 
+    /** Starts a sprint unless there is one; returns its number. */
+    private long startSprint() {
+        long number = sprint.get();
+        if (lastStarted.compareAndSet(number - 1, number)) {
+            timer.after(SPRINT, this::endSprint);
+        }
+        return number;
+    }
+
+    private void endSprint() {
+        sprint.incrementAndGet();
+        workers.forEach(Worker::callHelp);
+    }
+
     /** Handles messages that the listener holds for too long as if it had failed. */
     private void endLateCalls() {
-        long latestStart = clock.nanoTime() - retries.consumeTimeout().toNanos();
+
         for (Worker worker : workers) {
             Call call = worker.call.get();
             if (call != null
-                    && call.startNanos - latestStart < 0
+                    && ++call.checks > CHECKS_PER_TIMEOUT
                     && worker.call.compareAndSet(call, null)) {
                 listener.reportLate(call.messages, retries.consumeTimeout());
                 onFailure(worker.queue, call.messages, ConsumeResult.RETRY_LATER, call.failures);
@@ -163,15 +193,24 @@ final class ConcurrentDelivery implements Delivery {
     private void deliverAgain(HeldQueue queue, List<MessageExt> failed, int failures) {
         timer.after(
                 timings.redeliveryDelay(failures),
-                () -> work(queue, worker -> worker.consume(failed, failures, clock.nanoTime())));
+                () ->
+                        work(
+                                queue,
+                                worker ->
+                                        queue.messages().finish(worker.consume(failed, failures))));
     }
 
-    /**
-     * A call of the listener.
-     *
-     * @param failures deliveries of these messages from here that failed
-     */
-    private record Call(List<MessageExt> messages, int failures, long startNanos) {}
+    /** A call of the listener. */
+    private static final class Call {
+        private final List<MessageExt> messages;
+        private final int failures; // of earlier deliveries of these messages from here
+        private int checks; // that found it running; confined to the timer
+
+        Call(List<MessageExt> messages, int failures) {
+            this.messages = messages;
+            this.failures = failures;
+        }
+    }
 
     /** A thread that works on a queue. */
     private final class Worker {
@@ -187,38 +226,53 @@ final class ConcurrentDelivery implements Delivery {
         /** Consumes what is there, for a limited time, then lets other queues run. */
         void consumeAll() {
             queue.endTurn(); // for messages that arrive from now on
-            long now = clock.nanoTime();
-            long stretchEnd = now + STRETCH_NANOS;
-            while (now - stretchEnd < 0) {
-                List<MessageExt> next = queue.messages().take(batchSize);
-                if (next.isEmpty() || queue.isRetired()) {
-                    return;
+            long start = clock.nanoTime();
+            List<MessageExt> next = queue.messages().take(batchSize);
+            for (int calls = 1; !next.isEmpty() && !queue.isRetired(); calls++) {
+                if (!sprints()) {
+                    callHelp();
                 }
-                if (!queue.isTurnTaken() && queue.messages().hasUntaken()) {
-                    deliver(queue);
+                List<MessageExt> consumed = consume(next, 0);
+                if (!sprints()) {
+                    long nanos = clock.nanoTime() - start;
+                    if (nanos >= STRETCH_NANOS) {
+                        queue.messages().finish(consumed);
+                        callHelp();
+                        return;
+                    }
+                    if (calls == QUICK_SERIES && nanos < QUICK_SERIES_NANOS) {
+                        queue.joinSprint(startSprint());
+                    }
                 }
-                consume(next, 0, now);
-                now = clock.nanoTime();
+                next = queue.messages().finishAndTake(consumed, batchSize);
             }
-            if (queue.messages().hasUntaken()) {
+        }
+
+        private boolean sprints() {
+            return queue.sprint() == sprint.get();
+        }
+
+        /** Calls another thread if messages remain. */
+        void callHelp() {
+            if (!queue.isTurnTaken() && queue.messages().hasUntaken()) {
                 deliver(queue);
             }
         }
 
-        void consume(List<MessageExt> messages, int failures, long nowNanos) {
-            Call started = new Call(messages, failures, nowNanos);
+        /** Calls the listener and handles failures; returns the consumed messages. */
+        List<MessageExt> consume(List<MessageExt> messages, int failures) {
+            Call started = new Call(messages, failures);
             call.setRelease(started);
             ConsumeResult result = listener.call(messages, failures);
             if (!call.compareAndSet(started, null)) {
-                return; // too late
+                return List.of(); // too late
             }
             int consumed = result.consumedOf(messages.size());
             if (consumed == messages.size()) {
-                queue.messages().finish(messages);
-            } else {
-                queue.messages().finish(messages.subList(0, consumed));
-                onFailure(queue, messages.subList(consumed, messages.size()), result, failures);
+                return messages;
             }
+            onFailure(queue, messages.subList(consumed, messages.size()), result, failures);
+            return messages.subList(0, consumed);
         }
     }
 }

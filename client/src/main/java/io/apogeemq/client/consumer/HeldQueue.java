@@ -20,6 +20,8 @@ final class HeldQueue {
     private final AtomicBoolean retired = new AtomicBoolean();
     private final AtomicBoolean gone = new AtomicBoolean();
 
+    private volatile long sprint; // of concurrent consumption
+
     // of orderly consumption
     private final AtomicBoolean turnTaken = new AtomicBoolean();
     private final CompletableFuture<Void> atRest = new CompletableFuture<>();
@@ -69,6 +71,15 @@ final class HeldQueue {
 
     void endTurn() {
         turnTaken.set(false);
+    }
+
+    /** The last sprint of {@link ConcurrentDelivery} that the queue has joined; 0: none. */
+    long sprint() {
+        return sprint;
+    }
+
+    void joinSprint(long number) {
+        sprint = number;
     }
 
     /** Completes when the queue is retired and no listener has messages of it. */

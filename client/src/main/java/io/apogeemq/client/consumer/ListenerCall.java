@@ -25,6 +25,14 @@ final class ListenerCall {
     private final BatchListener listener;
     private final ReceivedMessages received;
 
+    /** The listener of an application that wants single messages. */
+    record OneByOne(MessageListener listener) implements BatchListener {
+        @Override
+        public ConsumeResult consume(List<MessageExt> messages) throws Exception {
+            return listener.consume(messages.get(0));
+        }
+    }
+
     ListenerCall(String group, BatchListener listener, ReceivedMessages received) {
         this.received = requireNonNull(received, "received");
         this.group = requireNonNull(group, "group");
@@ -50,6 +58,9 @@ final class ListenerCall {
 
     /** Calls the listener and propagates its exceptions. */
     ConsumeResult callOnce(List<MessageExt> messages, int failuresBefore) throws Exception {
+        if (listener instanceof OneByOne single) { // saves a list for each message
+            return single.listener().consume(shown(messages.get(0), failuresBefore));
+        }
         List<MessageExt> shown = new ArrayList<>(messages.size());
         for (int i = 0; i < messages.size(); i++) {
             shown.add(shown(messages.get(i), failuresBefore));

@@ -40,6 +40,7 @@ final class ProcessQueue {
     private int taken; // guarded by lock
     private int unfinished; // guarded by lock
     private long unfinishedBytes; // guarded by lock
+    private long finished; // guarded by lock
     private long pulledTo; // guarded by lock
     private Runnable waitingForRoom = NOBODY; // guarded by lock
     private boolean dropped; // guarded by lock
@@ -83,17 +84,7 @@ final class ProcessQueue {
     /** Hands out up to this many messages; none if all are handed out or the queue is dropped. */
     List<MessageExt> take(int most) {
         synchronized (lock) {
-            if (dropped || taken == used) {
-                return List.of();
-            }
-            List<MessageExt> batch = new ArrayList<>(Math.min(most, used - taken));
-            while (taken < used && batch.size() < most) {
-                MessageExt message = messages[slot(taken++)];
-                if (message != null) {
-                    batch.add(message);
-                }
-            }
-            return batch;
+            return dropped ? List.of() : handOut(most);
         }
     }
 
@@ -113,21 +104,29 @@ final class ProcessQueue {
 
     /** Marks messages as finished; the consume offset may advance. */
     void finish(List<MessageExt> done) {
+        finishAndTake(done, 0);
+    }
+
+    /** {@link #finish} and {@link #take} with one lock. */
+    List<MessageExt> finishAndTake(List<MessageExt> done, int most) {
         Runnable wakeUp = NOBODY;
+        List<MessageExt> next;
         synchronized (lock) {
             if (dropped) {
-                return;
+                return List.of();
             }
             for (int i = 0; i < done.size(); i++) {
                 finish(done.get(i).queueOffset());
             }
             popFinished();
+            next = handOut(most);
             if (waitingForRoom != NOBODY && roomNow()) {
                 wakeUp = waitingForRoom;
                 waitingForRoom = NOBODY;
             }
         }
         wakeUp.run();
+        return next;
     }
 
     /**
@@ -173,6 +172,13 @@ final class ProcessQueue {
         }
     }
 
+    /** Number of messages finished so far. */
+    long finished() {
+        synchronized (lock) {
+            return finished;
+        }
+    }
+
     int unfinished() {
         synchronized (lock) {
             return unfinished;
@@ -183,6 +189,23 @@ final class ProcessQueue {
         synchronized (lock) {
             return unfinishedBytes;
         }
+    }
+
+    private List<MessageExt> handOut(int most) {
+        if (most == 0 || taken == used) {
+            return List.of();
+        }
+        if (most == 1 && messages[slot(taken)] != null) {
+            return List.of(messages[slot(taken++)]);
+        }
+        List<MessageExt> batch = new ArrayList<>(Math.min(most, used - taken));
+        while (taken < used && batch.size() < most) {
+            MessageExt message = messages[slot(taken++)];
+            if (message != null) {
+                batch.add(message);
+            }
+        }
+        return batch;
     }
 
     private boolean roomNow() {
@@ -225,6 +248,7 @@ final class ProcessQueue {
         if (message != null) {
             messages[slot] = null;
             unfinished--;
+            finished++;
             unfinishedBytes -= message.storedBytes();
         }
     }

@@ -97,7 +97,8 @@ public final class PullConsumer implements AutoCloseable {
                                         Math.min(
                                                 PullStyle.DEFAULT_BATCH_MESSAGES,
                                                 from.limits.messages()),
-                                        Integer.MAX_VALUE,
+                                        (int) Math.min(from.limits.bytes(), Integer.MAX_VALUE),
+                                        false,
                                         true,
                                         false),
                                 from.timings),

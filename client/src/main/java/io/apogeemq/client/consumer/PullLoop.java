@@ -93,6 +93,7 @@ final class PullLoop {
 
     private long wantedBrokerId = BrokerData.MASTER_ID; // owned by the step that runs
     private long sentMillis; // owned by the step that runs
+    private long finishedWhenSent; // owned by the step that runs
     private boolean isFailing; // owned by the step that runs
 
     /** The connection that the broker associates with this consumer; owned by the running step. */
@@ -174,10 +175,15 @@ final class PullLoop {
             onFailure(QueueCalls.noAddress(queue));
             return;
         }
-        sentMillis = connections.clock().millis();
+        long now = connections.clock().millis();
+        long finished = held.messages().finished();
+        int growth = style.growth(finished - finishedWhenSent, now - sentMillis);
+        sentMillis = now;
+        finishedWhenSent = finished;
         held.notePull(sentMillis);
         RemotingCommand request =
-                RemotingCommand.request(RequestCode.PULL_MESSAGE, header(member.get().isMaster()));
+                RemotingCommand.request(
+                        RequestCode.PULL_MESSAGE, header(member.get().isMaster(), growth));
         connections
                 .call(member.get().address(), request, timings.pullTimeout())
                 .whenComplete(
@@ -190,7 +196,7 @@ final class PullLoop {
                         });
     }
 
-    private PullMessageRequestHeader header(boolean toMaster) {
+    private PullMessageRequestHeader header(boolean toMaster, int growth) {
         long progress = held.messages().progress();
         boolean carriesProgress = style.carriesProgress() && toMaster && progress > 0;
         int sysFlag = PullSysFlag.SUSPEND;
@@ -201,14 +207,14 @@ final class PullLoop {
                 queue.topic(),
                 queue.queueId(),
                 held.messages().pulledTo(),
-                style.batchMessages(),
+                growth * style.batchMessages(),
                 sysFlag,
                 carriesProgress ? progress : 0,
                 timings.pullSuspend().toMillis(),
                 style.carriesSubscription() ? filter.toString() : "",
                 style.carriesSubscription() ? 0 : subscriptions.confirmedVersion(queue.topic()),
                 filter.type(),
-                style.batchBytes(),
+                growth * style.batchBytes(),
                 -1,
                 "");
     }

@@ -5,15 +5,38 @@ package io.apogeemq.client.consumer;
  *
  * @param batchMessages maximum messages per pull
  * @param batchBytes maximum bytes per pull
+ * @param grows whether pulls are larger than that while the consumer is fast
  * @param carriesSubscription whether pulls contain the subscription, instead of heartbeats
  * @param carriesProgress whether pulls to the master commit the consume offset
  */
 record PullStyle(
-        int batchMessages, int batchBytes, boolean carriesSubscription, boolean carriesProgress) {
+        int batchMessages,
+        int batchBytes,
+        boolean grows,
+        boolean carriesSubscription,
+        boolean carriesProgress) {
 
     /** Maximum messages per pull; Apache's brokers send fewer. */
     static final int DEFAULT_BATCH_MESSAGES = 1024;
 
     /** Maximum bytes per pull in the official client. */
     static final int DEFAULT_BATCH_BYTES = 256 * 1024;
+
+    private static final int GROWTH = 4;
+
+    /** At this rate a grown pull is consumed in a tenth of a second. */
+    private static final int FAST_MESSAGES_PER_MILLI = 40;
+
+    /**
+     * By how much the next pull exceeds the maximum. Large pulls cost both sides less for each message,
+     * but a slow consumer would only hold them in memory.
+     *
+     * @param consumed messages since the last pull
+     * @param millis since the last pull
+     */
+    int growth(long consumed, long millis) {
+        return grows && millis >= 0 && consumed > FAST_MESSAGES_PER_MILLI * (millis + 1)
+                ? GROWTH
+                : 1;
+    }
 }

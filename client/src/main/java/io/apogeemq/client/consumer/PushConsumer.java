@@ -152,6 +152,7 @@ public final class PushConsumer implements AutoCloseable {
                 new PullStyle(
                         Math.min(config.pullBatchSize(), config.limits().messages()),
                         PullStyle.DEFAULT_BATCH_BYTES,
+                        config.pullsGrow(),
                         false,
                         isClustering),
                 timings);
@@ -239,6 +240,7 @@ public final class PushConsumer implements AutoCloseable {
         private AllocationStrategy strategy = AllocationStrategy.averagely();
         private int threads = 20;
         private int pullBatchSize = PullStyle.DEFAULT_BATCH_MESSAGES;
+        private boolean pullsGrow = true;
         private int pullThresholdMessages = 1000;
         private long pullThresholdBytes = 100L << 20;
         private long pullThresholdSpan = 2000;
@@ -343,22 +345,27 @@ public final class PushConsumer implements AutoCloseable {
         }
 
         /**
-         * Messages asked for at a time; 1,024, and never more than the prefetch limit. Apache's
-         * brokers send at most 32 unless {@code maxTransferCountOnMessageInMemory} allows more.
+         * Messages asked for at a time, never more than the prefetch limit. Unless this or {@link
+         * #pullThreshold} is set: 1,000 within 256 KiB, and four times as much while the listener
+         * consumes more than 40,000 messages of the queue a second. Apache's brokers send at most 32
+         * unless {@code maxTransferCountOnMessageInMemory} allows more.
          */
         public Builder pullBatchSize(int messages) {
             pullBatchSize = messages;
+            pullsGrow = false;
             return this;
         }
 
         /**
          * Prefetch limits per queue: messages (1000), bytes (100 MiB), and, unless orderly, the
-         * span of offsets between the first unfinished and the last (2000).
+         * span of offsets between the first unfinished and the last (2000). The pull that reaches a
+         * limit may exceed it by its size.
          */
         public Builder pullThreshold(int messages, long bytes, long span) {
             pullThresholdMessages = messages;
             pullThresholdBytes = bytes;
             pullThresholdSpan = span;
+            pullsGrow = false;
             return this;
         }
 
@@ -460,7 +467,7 @@ public final class PushConsumer implements AutoCloseable {
 
         private Builder listener(MessageListener consumer, boolean orderly) {
             requireNonNull(consumer, "consumer");
-            return listener(1, messages -> consumer.consume(messages.get(0)), orderly);
+            return listener(1, new ListenerCall.OneByOne(consumer), orderly);
         }
 
         private Builder listener(int maxMessages, BatchListener consumer, boolean orderly) {
@@ -489,6 +496,7 @@ public final class PushConsumer implements AutoCloseable {
                     threads,
                     batchSize,
                     pullBatchSize,
+                    pullsGrow,
                     new FlowLimits(pullThresholdMessages, pullThresholdBytes, pullThresholdSpan),
                     new RetrySettings(maxRetries, retryLevel, suspendTime, consumeTimeout),
                     closeTimeout);

@@ -15,6 +15,7 @@ import java.util.Optional;
  *
  * @param sinceMillis where {@link ConsumeFrom#CONSUME_FROM_TIMESTAMP} starts, milliseconds since
  *     1970
+ * @param pullsGrow whether a fast listener gets larger pulls
  * @param closeTimeout maximum wait for listeners on close
  */
 record PushConsumerConfig(
@@ -28,6 +29,7 @@ record PushConsumerConfig(
         int threads,
         int batchSize,
         int pullBatchSize,
+        boolean pullsGrow,
         FlowLimits limits,
         RetrySettings retries,
         Duration closeTimeout) {
