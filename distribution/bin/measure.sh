@@ -80,5 +80,7 @@ load() { # row, bench options...
     echo "  $row: $(sed -n 's/^.*via.*= //p;s/^broker: //p;s/^log: //p;s/^latency in //p' "$work/bench.$row" | tr '\n' ' ')" >&2
 }
 
-median() { sort -g "$work/$1" | awk '{v[NR] = $1} END {printf "%.1f", v[int((NR + 1) / 2)]}'; }
+median() { # file, optional format
+    sort -g "$work/$1" | awk -v format="${2:-%.1f}" '{v[NR] = $1} END {printf format, v[int((NR + 1) / 2)]}'
+}
 ratio() { awk -v a="$1" -v b="$2" 'BEGIN {printf "%.2f\n", a / b}'; }

@@ -1,8 +1,14 @@
 package io.apogeemq.versus;
 
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -10,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Sends for some seconds, then reads what was sent; both after a warm-up.
+ * Sends for some seconds, then reads a backlog again and again for as long; both after a warm-up.
  *
  * <pre>
  * arguments  apogeemq|kafka  servers  pid of the broker  seconds  seconds of the warm-up
@@ -19,6 +25,11 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class Load {
     private static final String TOPIC = "load";
+    private static final String BACKLOG_TOPIC = "read";
+
+    /** The same for both, and few enough to stay in the page cache: the disk is not measured. */
+    private static final long BACKLOG = 8_000_000;
+
     private static final int QUEUES = 4;
     private static final int BODY_BYTES = 128;
     private static final int TICKS_PER_SECOND = 100;
@@ -38,12 +49,13 @@ public final class Load {
         try (Client client =
                 args[0].equals("kafka") ? new KafkaClient(args[1]) : new ApogeeClient(args[1])) {
             client.createTopic(TOPIC, QUEUES);
-            long sent = load.measureSends(client, warmUpMillis, millis);
-            long warm = System.currentTimeMillis() + warmUpMillis;
-            do {
-                load.drain(client, sent);
-            } while (System.currentTimeMillis() < warm);
-            load.print("consume", load.drain(client, sent));
+            client.createTopic(BACKLOG_TOPIC, QUEUES);
+            load.measureSends(client, warmUpMillis, millis);
+            AtomicLong sent = new AtomicLong();
+            client.produce(
+                    BACKLOG_TOPIC, BODY_BYTES, () -> sent.incrementAndGet() > BACKLOG, count -> {});
+            load.drainFor(client, warmUpMillis);
+            load.print("consume", load.drainFor(client, millis));
         }
         System.exit(0); // whatever threads a library leaves behind
     }
@@ -55,7 +67,7 @@ public final class Load {
         return new IllegalStateException(failure);
     }
 
-    private long measureSends(Client client, long warmUpMillis, long millis) throws Exception {
+    private void measureSends(Client client, long warmUpMillis, long millis) throws Exception {
         AtomicLong acknowledged = new AtomicLong();
         AtomicLong over = new AtomicLong();
         Thread sender =
@@ -74,25 +86,49 @@ public final class Load {
                         "sender");
         sender.start();
         Thread.sleep(warmUpMillis);
+        touchMemory();
         Usage before = usage(acknowledged.get());
         Thread.sleep(millis);
         print("produce", usage(acknowledged.get()).since(before));
         over.set(1);
         sender.join();
-        return acknowledged.get();
+    }
+
+    /**
+     * Reads a hole into the page cache and frees it again. The host of a virtual machine may take
+     * unused memory back within seconds. The next access to each page then costs several
+     * microseconds, which would count as CPU time of the broker.
+     */
+    private static void touchMemory() throws IOException {
+        Path path = Files.createTempFile("hole", null);
+        try (FileChannel hole = FileChannel.open(path, READ, WRITE, DELETE_ON_CLOSE)) {
+            hole.write(ByteBuffer.allocate(1), Long.getLong("touchGiB", 8) << 30);
+            ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 20);
+            while (hole.read(buffer) >= 0) {
+                buffer.clear();
+            }
+        }
+    }
+
+    private Usage drainFor(Client client, long millis) throws Exception {
+        Usage all = drain(client);
+        while (all.seconds * 1000 < millis) {
+            all = all.plus(drain(client));
+        }
+        return all;
     }
 
     /** Measured from the first message to the last, since groups need time to begin and to end. */
-    private Usage drain(Client client, long messages) throws Exception {
+    private Usage drain(Client client) throws Exception {
         AtomicLong received = new AtomicLong();
         CompletableFuture<Usage> first = new CompletableFuture<>();
         CompletableFuture<Usage> last = new CompletableFuture<>();
         client.consume(
-                TOPIC,
+                BACKLOG_TOPIC,
                 last::isDone,
                 count -> {
                     long now = received.addAndGet(count);
-                    if (now == 1 || now == messages) {
+                    if (now == 1 || now == BACKLOG) {
                         (now == 1 ? first : last).complete(usage(now));
                     }
                 });
@@ -130,6 +166,14 @@ public final class Load {
 
     private record Usage(
             long messages, double seconds, double clientCpuSeconds, double brokerCpuSeconds) {
+        Usage plus(Usage more) {
+            return new Usage(
+                    messages + more.messages,
+                    seconds + more.seconds,
+                    clientCpuSeconds + more.clientCpuSeconds,
+                    brokerCpuSeconds + more.brokerCpuSeconds);
+        }
+
         Usage since(Usage before) {
             return new Usage(
                     messages - before.messages,
