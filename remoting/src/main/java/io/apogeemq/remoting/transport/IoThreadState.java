@@ -77,19 +77,35 @@ final class IoThreadState {
      * @param thread this io thread
      */
     ByteBuf frameBuffer(int bytes, ScheduledExecutorService thread) {
-        if (bytes < MIN_KEPT_FRAME_BYTES
-                || bytes > MAX_KEPT_FRAME_BYTES
-                || (largeFrame != null && largeFrame.refCnt() > 1)) {
+        if (bytes < MIN_KEPT_FRAME_BYTES || bytes > MAX_KEPT_FRAME_BYTES || isLargeFrameInUse()) {
             return allocator.ioBuffer(bytes);
         }
         if (largeFrame == null || largeFrame.capacity() < bytes) {
             if (largeFrame == null) {
-                thread.schedule(this::releaseLargeFrame, KEPT_FRAME_MILLIS, TimeUnit.MILLISECONDS);
+                releaseWhenFree(thread);
             }
             releaseLargeFrame();
             largeFrame = allocator.ioBuffer(bytes + bytes / 8);
         }
         return largeFrame.clear().retain();
+    }
+
+    /** Not while in use: it is larger than what {@link FrameMemory} counts, so there must be only one. */
+    private void releaseWhenFree(ScheduledExecutorService thread) {
+        thread.schedule(
+                () -> {
+                    if (isLargeFrameInUse()) {
+                        releaseWhenFree(thread);
+                    } else {
+                        releaseLargeFrame();
+                    }
+                },
+                KEPT_FRAME_MILLIS,
+                TimeUnit.MILLISECONDS);
+    }
+
+    private boolean isLargeFrameInUse() {
+        return largeFrame != null && largeFrame.refCnt() > 1;
     }
 
     private void releaseLargeFrame() {

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Streams of frames, cut anywhere. */
@@ -155,6 +156,27 @@ class ReceivedBytesTest {
         kept.forEach(RemotingCommand::release);
         channel.close();
         assertEquals(0, pinnedBytes());
+    }
+
+    @Test
+    void stalledFramesHoldOnlyOneBufferThatIsLargerThanTheyAre() {
+        EmbeddedChannel channel = channel();
+        List<ByteBuf> stalled = new ArrayList<>();
+        for (int second = 0; second < 5; second++) {
+            ioThread.frameBuffer(1 << 20, channel.eventLoop()).release();
+            stalled.add(ioThread.frameBuffer(200_000, channel.eventLoop()));
+            passASecond(channel);
+        }
+
+        assertEquals(1, stalled.stream().filter(buffer -> buffer.capacity() > 200_000).count());
+        stalled.forEach(ByteBuf::release);
+        passASecond(channel);
+        assertEquals(0, pinnedBytes());
+    }
+
+    private static void passASecond(EmbeddedChannel channel) {
+        channel.advanceTimeBy(1, TimeUnit.SECONDS);
+        channel.runPendingTasks();
     }
 
     private static void readsItsAnswers(EmbeddedChannel channel, boolean reads) {
