@@ -39,7 +39,6 @@ public final class MappedFile {
     private final ByteBuffer buffer;
 
     private final AtomicInteger leases = new AtomicInteger(1); // 1 for the owner
-
     private final MappedSlice.Lease lease = this::release;
     private final ReentrantLock allocationLock = new ReentrantLock();
     private volatile int allocatedEnd; // written under allocationLock

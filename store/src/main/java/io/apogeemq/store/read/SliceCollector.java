@@ -107,21 +107,14 @@ final class SliceCollector {
         if (index + 1 == to || entries.physicalOffset(index + 1) != runEnd) {
             return 0;
         }
-        long limit =
-                runEnd
-                        + Math.min(
-                                restOfBatch(entries.recordBytes(index)),
-                                request.maxBytes() - bytes);
-        if (limit <= runEnd) {
+        long room = Math.min(restOfBatch(entries.recordBytes(index)), request.maxBytes() - bytes);
+        if (room <= 0) {
             return 0;
         }
+        long limit = runEnd + room;
         int wantedTo = index + 1 + Math.min(to - index - 1, request.maxMessages() - messages);
-        int last =
-                lastAccepted(
-                        request.filter(),
-                        entries,
-                        index,
-                        entries.lastWithin(limit, index, wantedTo));
+        int lastFitting = entries.lastWithin(limit, index, wantedTo);
+        int last = lastAccepted(request.filter(), entries, index, lastFitting);
         int count = last - index;
         long start = entries.physicalOffset(last);
         int length = entries.recordBytes(last);
@@ -138,7 +131,7 @@ final class SliceCollector {
         return count;
     }
 
-    /** The end of the entries behind {@code index}, up to {@code last}, whose tags are all accepted. */
+    /** The last entry, at most {@code last}, up to which all tags behind {@code index} are accepted. */
     private static int lastAccepted(EntryFilter tags, EntryBuffer entries, int index, int last) {
         int at = tags == EntryFilter.ALL ? last : index;
         while (at < last && tags.accepts(entries.tagsCode(at + 1))) {
