@@ -147,7 +147,6 @@ final class ConcurrentDelivery implements Delivery {
 
     /** Handles messages that the listener holds for too long as if it had failed. */
     private void endLateCalls() {
-
         for (Worker worker : workers) {
             Call call = worker.call.get();
             if (call != null
@@ -191,13 +190,8 @@ final class ConcurrentDelivery implements Delivery {
     }
 
     private void deliverAgain(HeldQueue queue, List<MessageExt> failed, int failures) {
-        timer.after(
-                timings.redeliveryDelay(failures),
-                () ->
-                        work(
-                                queue,
-                                worker ->
-                                        queue.messages().finish(worker.consume(failed, failures))));
+        Consumer<Worker> task = worker -> queue.messages().finish(worker.consume(failed, failures));
+        timer.after(timings.redeliveryDelay(failures), () -> work(queue, task));
     }
 
     /** A call of the listener. */
