@@ -37,6 +37,9 @@ public final class StoreFixture {
     public static final HostAddress HOST = HostAddress.of(new byte[] {127, 0, 0, 1}, 10911);
     public static final HostAddress HOST_V6 = HostAddress.of(new byte[16], 10911);
 
+    /** Or old samples would be deleted when the tests run between four and five in the morning. */
+    private static final Duration KEPT_TIME = Duration.ofDays(100 * 365);
+
     private StoreFixture() {}
 
     /** 64 KiB log files, queue files of 50 entries, checkpoints only when asked for. */
@@ -45,7 +48,7 @@ public final class StoreFixture {
                 .sizes(128 * 1024, 1000, 16 * 1024)
                 .checkpointInterval(Duration.ofHours(1))
                 .index(new IndexConfig(true, 1000, 5000))
-                .retention(retention(1.0, Duration.ofHours(72)))
+                .retention(retention(1.0, KEPT_TIME))
                 .build();
     }
 
