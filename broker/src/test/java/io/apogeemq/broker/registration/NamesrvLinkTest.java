@@ -8,11 +8,11 @@ import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.io.DurableFiles;
-import io.apogeemq.remoting.client.ClientConfig;
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
@@ -57,12 +57,7 @@ class NamesrvLinkTest {
         ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
         try (EventLoops loops = new EventLoops("namesrv", 1, EventLoops.Transport.AUTO);
                 RemotingServer namesrv = namesrv(loops);
-                RemotingClient client =
-                        new RemotingClient(
-                                ClientConfig.DEFAULT,
-                                loops,
-                                ProcessorTable.NONE,
-                                ConnectionListener.NONE)) {
+                Caller client = Machine.of(loops).client()) {
             String address = "127.0.0.1:" + namesrv.port();
             NamesrvLink link =
                     new NamesrvLink(

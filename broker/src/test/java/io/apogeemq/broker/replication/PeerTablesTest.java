@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.remoting.client.ClientConfig;
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.remoting.protocol.replica.TableVersions;
@@ -61,12 +61,7 @@ class PeerTablesTest {
                 RemotingServer master =
                         new RemotingServer(
                                 ServerConfig.onPort(0), loops, answers, ConnectionListener.NONE);
-                RemotingClient client =
-                        new RemotingClient(
-                                ClientConfig.DEFAULT,
-                                loops,
-                                ProcessorTable.NONE,
-                                ConnectionListener.NONE)) {
+                Caller client = Machine.of(loops).client()) {
             master.start();
 
             ReplicaTables tables =
