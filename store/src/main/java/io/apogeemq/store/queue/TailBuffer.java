@@ -11,7 +11,7 @@ final class TailBuffer {
 
     static final int MIN_ENTRIES = 8;
 
-    /** Only busy queues get there. Small writes cost the kernel three times as much for each byte. */
+    /** Only busy queues get there. Small writes cost the kernel more for each byte. */
     static final int MAX_ENTRIES = 8192;
 
     /** Approximate memory of the objects around the entries. */
