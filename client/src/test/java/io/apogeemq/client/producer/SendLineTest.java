@@ -271,6 +271,7 @@ class SendLineTest {
         broker.next(held);
         try (Producer producer = builder().build()) {
             var first = producer.sendAsync(message("a"));
+            await().until(() -> broker.sends().size() == 1); // or the next one may overtake it
             var delayed =
                     producer.sendAsync(Message.builder("orders").delayLevel(3).body("b").build());
             delayed.get(30, SECONDS);
