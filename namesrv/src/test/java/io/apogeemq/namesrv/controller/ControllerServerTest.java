@@ -49,7 +49,7 @@ class ControllerServerTest {
         assertEquals(one.address(), elected.master().masterAddress(), elected.remark());
         two.heartbeat(1, 0, LONG);
         Response changed = one.changeInSyncSet(elected.master(), 1L, 2L);
-        assertEquals(2, one.heartbeat(1, 0, LONG).syncStateSetEpoch(), changed.remark());
+        assertEquals(2, awaitMaster(one, 1).syncStateSetEpoch(), changed.remark());
     }
 
     private FakeBroker newBroker() {
@@ -58,6 +58,7 @@ class ControllerServerTest {
         return broker.join();
     }
 
+    /** One heartbeat is not enough: its response names no master while an election may be running. */
     private MasterHeader awaitMaster(FakeBroker asking, long id) {
         return await().atMost(LONG)
                 .until(() -> asking.heartbeat(1, 0, LONG), master -> master.masterBrokerId() == id);
@@ -88,7 +89,7 @@ class ControllerServerTest {
         }
         assertEquals(
                 new MasterHeader(2, two.address(), 2, 3, ElectionReason.MASTER_FAILED), notice);
-        assertEquals(notice, two.heartbeat(2, 0, LONG));
+        assertEquals(notice, awaitMaster(two, 2));
     }
 
     @Test
@@ -130,10 +131,10 @@ class ControllerServerTest {
 
         MasterHeader master =
                 new MasterHeader(1, brokers.get(0).address(), 1, 2, ElectionReason.FIRST);
-        assertEquals(master, brokers.get(0).heartbeat(1, 0, LONG));
+        assertEquals(master, awaitMaster(brokers.get(0), 1));
         controllers.start(first);
         controllers.stop(controllers.leader());
-        assertEquals(master, brokers.get(1).heartbeat(1, 0, LONG));
+        assertEquals(master, awaitMaster(brokers.get(1), 1));
 
         brokers.get(0).close();
         awaitMaster(brokers.get(1), 2);
@@ -194,7 +195,7 @@ class ControllerServerTest {
                             new byte[0]);
             assertEquals(ResponseCode.CONTROLLER_INVALID_REQUEST, refused.code(), address);
         }
-        assertEquals(1, one.heartbeat(1, 0, LONG).masterBrokerId());
+        assertEquals(1, awaitMaster(one, 1).masterEpoch());
     }
 
     @Test
