@@ -5,14 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.connection.ClientConnections;
-import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.remoting.protocol.pull.PullMessageRequestHeader;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,24 +20,10 @@ class FastListenerTest {
     private static final String TOPIC = "orders";
 
     private final ScriptedBroker broker = new ScriptedBroker();
-    private final AtomicLong nanos = new AtomicLong(1L << 60);
+    private final ManualClock clock = new ManualClock();
     private final AtomicInteger consumed = new AtomicInteger();
     private final ClientConnections connections =
-            ClientConnections.builder()
-                    .nameServers(broker.address())
-                    .clock(
-                            new Clock() {
-                                @Override
-                                public long millis() {
-                                    return TimeUnit.NANOSECONDS.toMillis(nanos.get());
-                                }
-
-                                @Override
-                                public long nanoTime() {
-                                    return nanos.get();
-                                }
-                            })
-                    .build();
+            ClientConnections.builder().nameServers(broker.address()).clock(clock).build();
 
     @BeforeEach
     void addTopic() {
@@ -108,7 +92,7 @@ class FastListenerTest {
                 5000,
                 builder.threads(1),
                 message -> {
-                    nanos.addAndGet(nanosPerMessage);
+                    clock.advance(Duration.ofNanos(nanosPerMessage));
                     return ConsumeResult.SUCCESS;
                 });
         return broker.pulls.stream()

@@ -33,10 +33,10 @@ public final class ManualClock implements Clock {
         return nanos.get();
     }
 
-    /** Advances wall clock and monotonic counter. */
+    /** Advances wall clock and monotonic counter. Fractions of a millisecond add up. */
     public void advance(Duration step) {
-        millis.addAndGet(step.toMillis());
-        nanos.addAndGet(step.toNanos());
+        long before = nanos.getAndAdd(step.toNanos());
+        millis.addAndGet(step.plusNanos(before % 1_000_000).toMillis());
     }
 
     public void advanceMillis(long step) {
