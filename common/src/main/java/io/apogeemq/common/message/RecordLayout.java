@@ -2,6 +2,7 @@ package io.apogeemq.common.message;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
@@ -72,10 +73,9 @@ public final class RecordLayout {
     /** Size of the property at the end of a record that holds its checksum. */
     public static final int RECORD_CRC_BYTES = 20;
 
-    private static final VarHandle LONG =
-            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-    private static final long CRC_NAME =
-            (long) LONG.get(PropertyKeys.RECORD_CRC.getBytes(StandardCharsets.US_ASCII), 0);
+    /** The eight bytes of that property's name, big-endian. */
+    public static final long RECORD_CRC_NAME =
+            ByteBuffer.wrap(PropertyKeys.RECORD_CRC.getBytes(StandardCharsets.US_ASCII)).getLong();
 
     /** Size of a blank filler; this much always stays free at the end of a file. */
     public static final int BLANK_BYTES = 8;
@@ -86,6 +86,9 @@ public final class RecordLayout {
 
     /** The smallest possible record: IPv4 hosts, one byte of topic length, everything empty. */
     public static final int MIN_RECORD_BYTES = headerBytes(IPV4_HOST_BYTES, IPV4_HOST_BYTES) + 3;
+
+    private static final VarHandle LONG =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private RecordLayout() {}
 
@@ -99,7 +102,7 @@ public final class RecordLayout {
         int own = length - RECORD_CRC_BYTES;
         boolean hasCrc =
                 own >= 0
-                        && (long) LONG.get(bytes, start + own) == CRC_NAME
+                        && (long) LONG.get(bytes, start + own) == RECORD_CRC_NAME
                         && bytes[start + own + Long.BYTES] == MessageProperties.NAME_END;
         return hasCrc ? own : length;
     }

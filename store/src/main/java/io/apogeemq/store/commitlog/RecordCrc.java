@@ -1,5 +1,6 @@
 package io.apogeemq.store.commitlog;
 
+import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.RecordLayout;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -21,13 +22,12 @@ final class RecordCrc {
     private static final int VALUE_END_AT = BYTES - 1;
     private static final byte NAME_END = 1;
     private static final byte VALUE_END = 2;
-    private static final byte[] NAME = "__CRC32#".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] NAME = PropertyKeys.RECORD_CRC.getBytes(StandardCharsets.US_ASCII);
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle SHORT =
             MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
     private static final short[] TWO_DIGITS = twoDigits();
-    private static final long NAME_AS_LONG = (long) LONG.get(NAME, 0);
 
     /** Minimum number of matching bytes by which a damaged checksum is still recognised. */
     private static final int MIN_MATCHING_BYTES = 16;
@@ -55,7 +55,7 @@ final class RecordCrc {
 
     /** Writes the property. Hot. */
     static void put(byte[] to, int at, int crc) {
-        LONG.set(to, at, NAME_AS_LONG);
+        LONG.set(to, at, RecordLayout.RECORD_CRC_NAME);
         to[at + NAME.length] = NAME_END;
         int rest = crc & 0x7FFFFFFF;
         for (int i = at + DIGITS_AT; i < at + VALUE_END_AT; i += 2) {
@@ -68,7 +68,8 @@ final class RecordCrc {
 
     /** Whether the properties end with a checksum. Hot: one comparison. */
     static boolean isAtEndOf(byte[] properties, int length) {
-        return length >= BYTES && (long) LONG.get(properties, length - BYTES) == NAME_AS_LONG;
+        return length >= BYTES
+                && (long) LONG.get(properties, length - BYTES) == RecordLayout.RECORD_CRC_NAME;
     }
 
     /**
