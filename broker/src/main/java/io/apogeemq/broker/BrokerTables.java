@@ -140,8 +140,7 @@ record BrokerTables(
             if (config.isMaster()) {
                 files.delete(marker);
             } else if (!files.exists(marker)) {
-                files.writeForced(marker, new byte[0]);
-                files.forceDirectory(config.configDir());
+                files.createMarker(marker);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("'" + marker + "' can't be written, check the disk", e);

@@ -167,25 +167,19 @@ final class MemberStore implements AutoCloseable {
 
     void markIncomplete() throws IOException {
         isIncomplete = true;
-        create(incompleteMarker(config));
+        files.createMarker(incompleteMarker(config));
     }
 
     /** Notes for good that another broker has this log too: after a power cut none may answer. */
     void markReplicated() {
         try {
             if (!isReplicated) {
-                create(replicatedMarker());
+                files.createMarker(replicatedMarker());
                 isReplicated = true;
             }
         } catch (IOException e) {
             log.warn("a file can't be written, check the disk file={}", replicatedMarker(), e);
         }
-    }
-
-    private void create(Path marker) throws IOException {
-        files.createDirectories(config.configDir());
-        files.writeForced(marker, new byte[0]);
-        files.forceDirectory(config.configDir());
     }
 
     void markComplete() throws IOException {

@@ -28,6 +28,13 @@ public interface DurableFiles {
      */
     void writeForced(Path path, byte[] content) throws IOException;
 
+    /** Durably creates an empty file, and its directory if needed. */
+    default void createMarker(Path path) throws IOException {
+        createDirectories(path.getParent());
+        writeForced(path, new byte[0]);
+        forceDirectory(path.getParent());
+    }
+
     /** Renames atomically, replacing the target. Durable after {@link #forceDirectory}. */
     void rename(Path from, Path to) throws IOException;
 
