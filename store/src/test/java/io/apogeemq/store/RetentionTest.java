@@ -24,6 +24,7 @@ import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.flush.FlushConfig;
 import io.apogeemq.store.read.ReadResult;
 import io.apogeemq.store.read.TimeBoundary;
+import io.apogeemq.store.recovery.ClosedStore;
 import io.apogeemq.store.retention.RetentionConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -169,6 +170,31 @@ class RetentionTest {
         deleteExpired();
 
         assertEquals(2 * 128 * 1024, store.offsets().min());
+    }
+
+    @Test
+    void keepsTheOffsetsOfExpiredMessagesWhenQueuesAndTheEndOfTheLogAreLost() throws IOException {
+        fill("idle", 20);
+        fill("cut", 30);
+        fill("t", 150);
+        settle();
+        long end = store.offsets().max();
+        fill("cut", 5);
+        settle();
+        clock.advance(KEPT);
+        deleteExpired();
+        assertEquals(30, store.minOffset("cut", 0)); // the store finds it only when asked
+        store.close();
+
+        new ClosedStore(StoreFixture.config(root), files).truncate(end);
+        StoreFixture.deleteTree(root.resolve("consumequeue"));
+        open();
+
+        fill("idle", 1);
+        fill("cut", 1);
+        awaitDispatched(store);
+        assertEquals(21, store.maxOffset("idle", 0));
+        assertEquals(31, store.maxOffset("cut", 0));
     }
 
     @Test

@@ -92,6 +92,11 @@ public final class QueueRegistry {
             return maxOffset > 0;
         }
 
+        /** The messages below this queue offset have expired, and maybe more. */
+        private long expiredBelow(long logBegin) {
+            return lastPhysicalOffset < logBegin ? maxOffset : minOffset;
+        }
+
         /** A queue without files. */
         public static Queue without(String topic, int queueId, long nextOffset) {
             return new Queue(topic, queueId, 0, 0, 0, 0, 0, ON_DISK, nextOffset);
@@ -135,11 +140,11 @@ public final class QueueRegistry {
         /**
          * The part that is still valid for the remaining log; the same if all of it is. The next
          * offsets of lost records are dropped, except for queues without files and topics that were
-         * ever deleted, since nothing else has them.
+         * ever deleted, since nothing else has them. The offsets of expired messages stay taken.
          *
          * @param wholeBelow no record below is lost
          */
-        public Content forLog(long wholeBelow, long end) {
+        public Content forLog(long begin, long wholeBelow, long end) {
             List<Deleted> deleted =
                     deletedTopics.stream()
                             .map(
@@ -153,11 +158,15 @@ public final class QueueRegistry {
             }
             Set<String> names =
                     deletedTopics.stream().map(Deleted::topic).collect(Collectors.toSet());
-            List<Queue> kept =
-                    queues.stream()
-                            .filter(q -> !q.hasFiles() || names.contains(q.topic()))
-                            .toList();
-            return new Content(0, "", kept, deleted).withoutLengths();
+            List<Queue> kept = new ArrayList<>();
+            for (Queue queue : queues) {
+                boolean keepsAll = !queue.hasFiles() || names.contains(queue.topic());
+                long next = keepsAll ? queue.nextOffset() : queue.expiredBelow(begin);
+                if (next > 0) {
+                    kept.add(Queue.without(queue.topic(), queue.queueId(), next));
+                }
+            }
+            return new Content(0, "", kept, deleted);
         }
     }
 

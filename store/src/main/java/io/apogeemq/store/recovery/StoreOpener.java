@@ -188,7 +188,8 @@ public final class StoreOpener {
         Replayed log = replayLog(before, derived);
         long wholeBelow =
                 Math.min(before.damage().firstOffset(before.found().flushedOffset()), log.end());
-        QueueRegistry.Content known = before.registered().forLog(wholeBelow, log.end());
+        QueueRegistry.Content known =
+                before.registered().forLog(before.lastStop().logMinOffset(), wholeBelow, log.end());
         QueueOffsets queueOffsets = nextOffsets(derived.queues(), known);
         QueueRegistry.Content registered = writeDown(before, derived, known, log.end());
         logger.info(
