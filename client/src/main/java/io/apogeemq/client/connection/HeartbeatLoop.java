@@ -108,8 +108,9 @@ public final class HeartbeatLoop {
      */
     CompletableFuture<Void> unregister(String producerGroup, String consumerGroup) {
         List<CompletableFuture<?>> all = new ArrayList<>();
-        Set<String> addresses = new HashSet<>(lastBeatNanos.keySet());
-        addresses.addAll(underWay.keySet());
+        // In this order, since a response moves its address from the first map to the second.
+        Set<String> addresses = new HashSet<>(underWay.keySet());
+        addresses.addAll(lastBeatNanos.keySet());
         for (String address : addresses) {
             CompletableFuture<Integer> beat = underWay.get(address);
             all.add(
