@@ -177,7 +177,9 @@ final class PullLoop {
         }
         long now = connections.clock().millis();
         long finished = held.messages().finished();
-        int growth = style.growth(finished - finishedWhenSent, now - sentMillis);
+        // Read again: the listener may have gone on while this thread waited for the count.
+        long tookMillis = connections.clock().millis() - sentMillis;
+        int growth = style.growth(finished - finishedWhenSent, tookMillis);
         sentMillis = now;
         finishedWhenSent = finished;
         held.notePull(sentMillis);
