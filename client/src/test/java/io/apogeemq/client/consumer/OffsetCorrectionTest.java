@@ -23,6 +23,7 @@ class OffsetCorrectionTest {
     private final ScriptedBroker broker = new ScriptedBroker();
     private final List<Long> consumed = new CopyOnWriteArrayList<>();
     private final CountDownLatch mayPass = new CountDownLatch(1);
+    private volatile boolean isBlocked;
     private PushConsumer consumer;
 
     /** Ten messages are in hand, and the listener has got as far as the third. */
@@ -40,7 +41,7 @@ class OffsetCorrectionTest {
                         .threads(1)
                         .listener(this::consume)
                         .build();
-        await().until(() -> consumed.size() == 2 && isWaitingAt(10));
+        await().until(() -> isBlocked && isWaitingAt(10));
     }
 
     @AfterEach
@@ -93,6 +94,7 @@ class OffsetCorrectionTest {
 
     private ConsumeResult consume(MessageExt message) throws InterruptedException {
         if (message.queueOffset() == 2) {
+            isBlocked = true;
             mayPass.await();
         }
         consumed.add(message.queueOffset());

@@ -184,8 +184,7 @@ class OrderlyConsumerTest {
         await().until(() -> consumer.clientId().equals(broker.locks().get(Q0)));
         String ours = broker.locks().put(Q0, "somebody else");
 
-        await().during(TestTimings.FAST.lockPeriod().multipliedBy(3))
-                .until(() -> consumed.isEmpty());
+        await().until(() -> broker.refusedLocks.get() > 1); // so it has seen the first refusal
         broker.send(TOPIC, 0, 3);
         await().during(TestTimings.FAST.lockPeriod().multipliedBy(3))
                 .until(() -> consumed.isEmpty());

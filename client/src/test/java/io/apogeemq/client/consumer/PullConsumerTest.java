@@ -206,6 +206,7 @@ class PullConsumerTest {
         PullConsumer consumer = start(builder());
         consumer.assign(List.of(Q0));
         FutureTask<List<MessageExt>> polled = pollInBackground(consumer);
+        await().until(() -> broker.clients() == 1);
 
         consumer.close();
 

@@ -33,6 +33,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -168,7 +169,7 @@ class PushConsumerTest {
                                                     : ConsumeResult.RETRY_LATER;
                                         }))) {
             await().until(() -> reconsumeTimes.size() >= 3 && consumed.size() == 4);
-            assertEquals(2L, consumer.progress().get(Q0));
+            await().untilAsserted(() -> assertEquals(2L, consumer.progress().get(Q0)));
             mayPass.countDown();
 
             await().untilAsserted(() -> assertEquals(5L, consumer.progress().get(Q0)));
@@ -365,8 +366,10 @@ class PushConsumerTest {
     @Test
     void tellsBrokersANewerSubscriptionVersionAfterAChange() {
         start(fromStart().listener(this::collect));
-        await().until(() -> broker.heartbeats.size() > 1);
-        await().until(() -> confirmedVersion(broker.heartbeats.size() - 1) > confirmedVersion(0));
+        await().until(
+                        () ->
+                                IntStream.range(1, broker.heartbeats.size())
+                                        .anyMatch(i -> confirmedVersion(i) > confirmedVersion(0)));
         await().until(
                         () -> {
                             broker.send(TOPIC, 0, 1); // ends the pull that waits

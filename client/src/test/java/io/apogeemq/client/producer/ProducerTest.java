@@ -355,13 +355,14 @@ class ProducerTest {
         try (Producer producer = builder().build()) {
             Message message = Message.of("orders", bytes("x"));
 
+            nameServer.holdAnswers(); // or the callback might run on this thread
+            var nested =
+                    producer.sendAsync(message).handle((done, failure) -> producer.send(message));
+            await().until(() -> nameServer.heldAnswers() == 1);
+            nameServer.answerHeld("orders");
+
             ExecutionException error =
-                    assertThrows(
-                            ExecutionException.class,
-                            () ->
-                                    producer.sendAsync(Message.of("unseen", bytes("x")))
-                                            .handle((done, failure) -> producer.send(message))
-                                            .get(5, SECONDS));
+                    assertThrows(ExecutionException.class, () -> nested.get(5, SECONDS));
 
             ClientException refused = assertInstanceOf(ClientException.class, error.getCause());
             assertTrue(refused.getMessage().contains("must not wait"), refused::getMessage);

@@ -159,6 +159,7 @@ class RequestReplyTest {
         CompletableFuture<Message> second = producer.requestAsync(question(), LONG);
 
         CompletableFuture<Message> third = producer.requestAsync(question(), LONG);
+        await().until(() -> broker.sentBodies().size() == 2); // sends have a limit of their own
         first.cancel(false);
         CompletableFuture<Message> fourth = producer.requestAsync(question(), LONG);
 

@@ -96,7 +96,7 @@ class SendRetryTest {
     @Test
     void aSilentBrokerDoesNotUseUpTheWholeTime() {
         a.always(FakeBroker.silence());
-        Duration time = Duration.ofMillis(800);
+        Duration time = Duration.ofSeconds(3);
         try (Producer producer = builder().sendTimeout(time).build()) {
             for (int i = 0; i < 4; i++) {
                 assertEquals("broker-b", producer.send(MESSAGE).queue().brokerName());

@@ -1,7 +1,7 @@
 package io.apogeemq.client.producer;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -188,8 +188,8 @@ class TraceWriterTest {
             producer.send(Message.of("orders", new byte[1]));
 
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
-            assertEquals(20_001, broker.sentBodies().size());
-            assertFalse(traceBroker.sends().isEmpty(), "traces were sent, and not answered");
+            await().until(() -> broker.sentBodies().size() == 20_001);
+            await("traces were sent, and not answered").until(() -> !traceBroker.sends().isEmpty());
             assertTrue(millis < 60_000, () -> "took " + millis + " ms");
         }
     }

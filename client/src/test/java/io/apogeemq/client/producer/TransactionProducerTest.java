@@ -260,6 +260,8 @@ class TransactionProducerTest {
     void canBeAskedBeforeItHasSentAnything() {
         nameServer.addTopic(TopicName.TRANSACTION_HALF, 1, broker);
         producer.close();
+        connections.close(); // they may be about to learn that the topic is missing
+        connections = ClientConnections.builder().nameServers(nameServer.address()).build();
         producer = builder().build();
 
         await().until(() -> !broker.heartbeats().isEmpty());
