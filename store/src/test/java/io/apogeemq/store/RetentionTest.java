@@ -198,6 +198,27 @@ class RetentionTest {
     }
 
     @Test
+    void continuesBehindExpiredMessagesThatABackupOfTheLogBringsBack(@TempDir Path backup)
+            throws IOException {
+        fill("t", 20);
+        settle();
+        StoreFixture.copyTree(root.resolve("commitlog"), backup.resolve("commitlog"));
+        fill("t", 300);
+        settle();
+        clock.advance(KEPT);
+        deleteExpired();
+        assertTrue(store.minOffset("t", 0) > 20);
+        store.close();
+
+        StoreFixture.deleteTree(root.resolve("consumequeue"));
+        StoreFixture.deleteTree(root.resolve("commitlog"));
+        StoreFixture.copyTree(backup.resolve("commitlog"), root.resolve("commitlog"));
+        open();
+
+        assertEquals(20, store.nextOffset("t", 0));
+    }
+
+    @Test
     void forgetsADeletedTopicWithItsLastMessage() throws IOException {
         fill("gone", 50);
         fill("back", 50);

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32;
 import org.slf4j.Logger;
@@ -143,8 +144,9 @@ public final class QueueRegistry {
          * ever deleted, since nothing else has them. The offsets of expired messages stay taken.
          *
          * @param wholeBelow no record below is lost
+         * @param hasEntries whether a queue has some after the recovery; then they tell where it ends
          */
-        public Content forLog(long begin, long wholeBelow, long end) {
+        public Content forLog(long begin, long wholeBelow, long end, Predicate<Queue> hasEntries) {
             List<Deleted> deleted =
                     deletedTopics.stream()
                             .map(
@@ -162,7 +164,7 @@ public final class QueueRegistry {
             for (Queue queue : queues) {
                 boolean keepsAll = !queue.hasFiles() || names.contains(queue.topic());
                 long next = keepsAll ? queue.nextOffset() : queue.expiredBelow(begin);
-                if (next > 0) {
+                if (keepsAll || (next > 0 && !hasEntries.test(queue))) {
                     kept.add(Queue.without(queue.topic(), queue.queueId(), next));
                 }
             }

@@ -159,6 +159,12 @@ public final class StoreOpener {
             return Math.max(queuesBelow, index.map(MessageIndex::completeBelow).orElse(0L));
         }
 
+        boolean hasEntries(QueueRegistry.Queue queue) {
+            return queues.find(queue.topic(), queue.queueId())
+                    .filter(found -> found.maxOffset() > 0)
+                    .isPresent();
+        }
+
         void truncate(long logEnd) throws IOException {
             queues.truncate(logEnd);
             truncateIndex(logEnd);
@@ -189,7 +195,12 @@ public final class StoreOpener {
         long wholeBelow =
                 Math.min(before.damage().firstOffset(before.found().flushedOffset()), log.end());
         QueueRegistry.Content known =
-                before.registered().forLog(before.lastStop().logMinOffset(), wholeBelow, log.end());
+                before.registered()
+                        .forLog(
+                                before.lastStop().logMinOffset(),
+                                wholeBelow,
+                                log.end(),
+                                derived::hasEntries);
         QueueOffsets queueOffsets = nextOffsets(derived.queues(), known);
         QueueRegistry.Content registered = writeDown(before, derived, known, log.end());
         logger.info(
