@@ -89,9 +89,11 @@ final class GroupProcessor {
         }
         read(
                 reply,
-                state -> {
-                    Optional<BrokerGroup> group = state.group(brokerName);
-                    boolean isDecided = group.isPresent() && !elections.isRunning(brokerName);
+                confirmed -> {
+                    boolean isElecting = elections.isRunning(brokerName);
+                    // Read after that: an election may have ended since the state was confirmed.
+                    Optional<BrokerGroup> group = raft.state().group(brokerName);
+                    boolean isDecided = group.isPresent() && !isElecting;
                     succeed(
                             reply,
                             isDecided ? GroupAnswers.master(group.get()) : MasterHeader.NONE,

@@ -2,6 +2,7 @@ package io.apogeemq.namesrv.controller;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.namesrv.controller.FakeBroker.Response;
@@ -90,6 +91,20 @@ class ControllerServerTest {
         assertEquals(
                 new MasterHeader(2, two.address(), 2, 3, ElectionReason.MASTER_FAILED), notice);
         assertEquals(notice, awaitMaster(two, 2));
+    }
+
+    @Test
+    void renewsNoLeaseOfAMasterThatWasReplacedDuringItsHeartbeat() {
+        startTwoInSync(1, false);
+        SlowReads reads = controllers.readsOfLeader();
+        CompletableFuture<Void> release = reads.holdNext();
+        var named = CompletableFuture.supplyAsync(() -> brokers.get(0).heartbeat(1, 0, LONG));
+        await().until(reads::hasHeld);
+
+        assertEquals(ResponseCode.SUCCESS, brokers.get(1).elect(2, true).code());
+        release.complete(null);
+
+        assertNotEquals(1, named.join().masterBrokerId());
     }
 
     @Test

@@ -4,11 +4,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.apogeemq.namesrv.FreePorts;
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
+import io.apogeemq.namesrv.controller.raft.RaftNode;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
@@ -33,6 +35,7 @@ final class Controllers implements AutoCloseable {
     private final EventLoops loops = new EventLoops("io", 2, EventLoops.Transport.NIO);
     private final SortedMap<String, String> peers = new TreeMap<>();
     private final SortedMap<String, ControllerServer> running = new TreeMap<>();
+    private final SortedMap<String, SlowReads> reads = new TreeMap<>();
     private final RemotingClient client =
             new RemotingClient(
                     ClientConfig.DEFAULT, loops, ProcessorTable.NONE, ConnectionListener.NONE);
@@ -48,15 +51,20 @@ final class Controllers implements AutoCloseable {
 
     void start(String id) {
         String address = peers.get(id);
+        RaftConfig raft = new RaftConfig("test", id, peers, folder.resolve(id));
         ControllerServer server =
                 new ControllerServer(
                         new ControllerConfig(
                                 ServerConfig.onPort(
                                         Integer.parseInt(
                                                 address.substring(address.indexOf(':') + 1))),
-                                new RaftConfig("test", id, peers, folder.resolve(id)),
+                                raft,
                                 () -> allowsUnclean),
-                        loops,
+                        Machine.of(loops),
+                        caller -> {
+                            reads.put(id, new SlowReads(new RaftNode(raft, caller)));
+                            return reads.get(id);
+                        },
                         NO_SETTINGS,
                         NO_SETTINGS);
         server.start();
@@ -65,6 +73,10 @@ final class Controllers implements AutoCloseable {
 
     void stop(String id) {
         running.remove(id).close();
+    }
+
+    SlowReads readsOfLeader() {
+        return reads.get(leader());
     }
 
     List<String> addresses() {
