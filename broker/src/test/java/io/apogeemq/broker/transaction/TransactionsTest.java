@@ -11,6 +11,7 @@ import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.transaction.TestProducer.Half;
 import io.apogeemq.broker.transaction.TestProducer.Question;
+import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.message.PropertyKeys;
@@ -20,7 +21,11 @@ import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.append.SourceOffset;
+import io.apogeemq.store.dispatch.ArrivalListener;
+import io.apogeemq.store.replica.NextOffset;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,6 +61,30 @@ class TransactionsTest {
             assertEquals("order-1", message.properties().getOr(PropertyKeys.TRANSACTION_ID, ""));
             assertFalse(message.properties().has(PropertyKeys.REAL_TOPIC));
             assertFalse(message.properties().has(PropertyKeys.REAL_QUEUE_ID));
+        }
+    }
+
+    /** Like a former slave that joined when all half messages of its master had expired. */
+    @Test
+    void goesOnBehindMillionsOfHalfMessagesThatItNeverHad() throws IOException {
+        try (MessageStore store =
+                MessageStore.open(
+                                BrokerFixture.config(directory).store(),
+                                ArrivalListener.NONE,
+                                new ManualClock())
+                        .start()) {
+            store.raiseNextOffsets(
+                    List.of(new NextOffset(TopicName.TRANSACTION_HALF, 0, 3_000_000)));
+        }
+        try (BrokerFixture broker = new BrokerFixture(directory);
+                TestProducer producer = new TestProducer(broker, "PG")) {
+            broker.createTopic("Orders", 1, 6);
+
+            producer.end(producer.send("Orders", 0, "first"), COMMIT);
+            producer.end(producer.send("Orders", 0, "second"), COMMIT);
+
+            broker.awaitVisible("Orders", 0, 2);
+            assertEquals(List.of("first", "second"), texts(broker, "Orders"));
         }
     }
 
