@@ -8,6 +8,7 @@ import io.apogeemq.store.StoreException;
 import io.apogeemq.store.file.StoreInUse;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
@@ -123,7 +124,7 @@ final class ServerMain {
         if (e instanceof TransportUnavailable) {
             return INVALID_SETTING;
         }
-        if (e instanceof PortUnavailable) {
+        if (e instanceof PortUnavailable || e.getCause() instanceof BindException) {
             return PORT_TAKEN;
         }
         if (e instanceof StoreException && e.getCause() instanceof StoreInUse) {
