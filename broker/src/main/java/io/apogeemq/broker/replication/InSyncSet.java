@@ -218,6 +218,8 @@ final class InSyncSet implements Replicas, Slaves {
             if (replica.isInSync == isInSync || isClosed) {
                 return;
             }
+            lastChange.note(
+                    "slave " + replica.address + (isInSync ? " joined: " : " left: ") + why);
             replica.isInSync = isInSync;
             replica.canLead = false;
             countInSync();
@@ -228,7 +230,6 @@ final class InSyncSet implements Replicas, Slaves {
             lock.unlock();
         }
         store.confirm();
-        lastChange.note("slave " + replica.address + (isInSync ? " joined: " : " left: ") + why);
         if (isInSync) {
             log.info("slave is in sync slave={} why={} inSync={}", replica.address, why, inSync);
         } else {
