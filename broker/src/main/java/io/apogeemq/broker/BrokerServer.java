@@ -161,10 +161,10 @@ public final class BrokerServer implements AutoCloseable {
      * broker, after three seconds at most. An elected broker does that when it has its role.
      */
     public void start() {
+        store.get().start();
         if (freePorts != null) {
             freePorts.close();
         }
-        store.get().start();
         if (term != null) {
             term.start();
             term.awaitRegistered();
