@@ -19,15 +19,21 @@ public final class CapturedLog implements AutoCloseable {
 
     /** All lines. */
     public List<String> lines() {
-        return List.copyOf(appender.list).stream().map(ILoggingEvent::getFormattedMessage).toList();
+        return events().stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 
     /** Lines of WARN and above. */
     public List<String> warnings() {
-        return List.copyOf(appender.list).stream()
+        return events().stream()
                 .filter(event -> event.getLevel().isGreaterOrEqual(Level.WARN))
                 .map(ILoggingEvent::getFormattedMessage)
                 .toList();
+    }
+
+    private List<ILoggingEvent> events() {
+        synchronized (appender) { // as it does to append
+            return List.copyOf(appender.list);
+        }
     }
 
     @Override
