@@ -51,15 +51,15 @@ class SilentPeersTest {
                         ServerConfig.onPort(0), loops, processors, ConnectionListener.NONE);
         server.start();
         proxy = new FaultyProxy(server.port());
-        client =
-                new RemotingClient(
-                        new ClientConfig(
-                                Duration.ofSeconds(3),
-                                Duration.ofMillis(200),
-                                ConnectionOptions.DEFAULT),
-                        loops,
-                        ProcessorTable.NONE,
-                        ConnectionListener.NONE);
+        client = newClient(Duration.ofMillis(200));
+    }
+
+    private RemotingClient newClient(Duration silenceTimeout) {
+        return new RemotingClient(
+                new ClientConfig(Duration.ofSeconds(3), silenceTimeout, ConnectionOptions.DEFAULT),
+                loops,
+                ProcessorTable.NONE,
+                ConnectionListener.NONE);
     }
 
     @AfterEach
@@ -118,8 +118,10 @@ class SilentPeersTest {
 
     @Test
     void keepsAConnectionWhoseBytesTakeLong() throws Exception {
+        client.close();
+        client = newClient(Duration.ofSeconds(1));
         assertAnswers();
-        proxy.delay(Duration.ofMillis(80));
+        proxy.delay(Duration.ofMillis(300));
 
         assertInstanceOf(RemotingException.TimedOut.class, failure(call(ECHO, SHORT)));
         assertInstanceOf(RemotingException.TimedOut.class, failure(call(ECHO, SHORT)));
