@@ -233,6 +233,11 @@ class RetentionTest {
                                             CommandHeader.EMPTY);
                             return answer.code() == ResponseCode.SUCCESS && logFiles() == 1;
                         });
+        // Readers lose a file a moment after it is deleted.
+        await().until(
+                        () ->
+                                Long.parseLong(broker.status().get("commitLogMinOffset"))
+                                        == firstLogFile());
         return minOffset();
     }
 

@@ -119,8 +119,8 @@ class SqlPullTest {
         for (int i = 0; i < 5; i++) {
             await().until(() -> broker.parkedPulls() == 1);
             broker.send(TOPIC, 0, "n\1" + i);
+            broker.awaitVisible(TOPIC, 0, i + 1);
         }
-        broker.awaitVisible(TOPIC, 0, 5);
         await().until(() -> broker.parkedPulls() == 1);
         assertFalse(pull.isDone());
 

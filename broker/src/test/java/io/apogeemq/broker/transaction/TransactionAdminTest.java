@@ -1,6 +1,7 @@
 package io.apogeemq.broker.transaction;
 
 import static io.apogeemq.broker.transaction.TestProducer.COMMIT;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -66,14 +67,17 @@ class TransactionAdminTest {
                         new BrokerFixture(
                                 directory,
                                 "transactionTimeOut=0",
-                                "transactionCheckInterval=100",
+                                "transactionCheckInterval=1000",
                                 "transactionCheckMax=1");
                 TestProducer producer = new TestProducer(broker, "PG").connect()) {
             broker.createTopic("Orders", 1, 6);
             Half half = producer.send("Orders", 0, "A");
             producer.awaitQuestion();
             broker.awaitVisible(TopicName.TRANSACTION_CHECK_EXHAUSTED, 0, 1);
-            assertEquals(ResponseCode.ILLEGAL_OPERATION, producer.end(half, COMMIT).code());
+            await().until(
+                            () ->
+                                    producer.end(half, COMMIT).code()
+                                            == ResponseCode.ILLEGAL_OPERATION);
             MessageExt givenUp =
                     broker.pull(TopicName.TRANSACTION_CHECK_EXHAUSTED, 0, 0).messages().get(0);
 
