@@ -269,11 +269,14 @@ class CommandsOverSocketsTest {
                             lag.outLines().contains("Consume Diff Total: 0"),
                             lag.out() + lag.err());
                 });
-        CommandLineRun overview = run("consumerProgress");
-        assertDone(overview);
-        assertTrue(
-                overview.outLines().stream().anyMatch(line -> line.startsWith("G5 ")),
-                overview.out());
+        eventually(
+                () -> {
+                    CommandLineRun overview = run("consumerProgress");
+                    assertDone(overview);
+                    assertTrue(
+                            overview.outLines().stream().anyMatch(line -> line.startsWith("G5 ")),
+                            overview.out());
+                });
         CommandLineRun offline = run("consumerConnection", "-g", "G5");
         assertEquals(1, offline.exitCode());
         assertTrue(offline.err().contains("no consumer of group 'G5' is connected"));

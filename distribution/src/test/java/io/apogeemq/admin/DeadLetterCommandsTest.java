@@ -210,6 +210,10 @@ class DeadLetterCommandsTest {
             Dispatch.await(server.nameServerAddress());
             giveUp(server, "Bills");
             Dispatch.await(server.nameServerAddress());
+            String[] route = {"topicRoute", "-t", "%DLQ%" + GROUP};
+            Deadline.await(
+                    () -> CommandLineRun.at(server, route).exitCode() == 0,
+                    () -> "the dead letters have no route");
             String[] slowly = {"dlqRedrive", "-g", GROUP, "--all", "--rate", "1"};
             redrive = CompletableFuture.supplyAsync(() -> CommandLineRun.at(server, slowly));
             String[] status = {"dlqRedrive", "-g", GROUP, "--status"};

@@ -77,7 +77,7 @@ final class BrokerGroup implements AutoCloseable {
         List<String> words =
                 new ArrayList<>(
                         List.of(
-                                "listenPort=0",
+                                "listenPort=" + Ports.free(), // it is bound again for each role
                                 "brokerIP1=127.0.0.1",
                                 "bindAddress=127.0.0.1",
                                 "brokerName=group",

@@ -106,6 +106,7 @@ class ElectedMasterTest {
                 .until(
                         () ->
                                 group.status(broker).isMaster()
-                                        && group.status(broker).inSyncReplicas() == slaves);
+                                        && group.status(broker).inSyncReplicas() == slaves
+                                        && broker.registeredCount() == 1);
     }
 }

@@ -119,7 +119,8 @@ class ReplicationCommandsTest {
                 .until(
                         () ->
                                 group.status(broker).isMaster()
-                                        && group.status(broker).inSyncReplicas() == slaves);
+                                        && group.status(broker).inSyncReplicas() == slaves
+                                        && broker.registeredCount() == 1);
     }
 
     private CommandLineRun run(String... args) {
