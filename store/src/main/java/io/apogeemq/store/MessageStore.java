@@ -430,6 +430,30 @@ public final class MessageStore implements AutoCloseable {
         }
     }
 
+    /**
+     * @deprecated use {@link #stage}
+     */
+    @Deprecated
+    public void appendUnannounced(AppendRequest request, AppendReceipt receipt) {
+        stage(request, receipt);
+    }
+
+    /**
+     * @deprecated use {@link #stageBatch}
+     */
+    @Deprecated
+    public BatchOutcome appendBatchUnannounced(BatchAppendRequest request) {
+        return stageBatch(request);
+    }
+
+    /**
+     * @deprecated use {@link #publish}
+     */
+    @Deprecated
+    public void announce() {
+        publish();
+    }
+
     /** The reason of a failed write, which has closed the gate for good. */
     private WriteGate.Closed notWritten() {
         return gate.closed().orElseThrow();

@@ -33,6 +33,11 @@ public final class BodyCodec {
     /** Default limit for decompressed bodies, far above what brokers accept uncompressed. */
     public static final int DEFAULT_MAX_BYTES = 32 * 1024 * 1024;
 
+    /**
+     * @deprecated use {@link #DEFAULT_MAX_BYTES}
+     */
+    @Deprecated public static final int USUAL_MOST_BYTES = DEFAULT_MAX_BYTES;
+
     private static final int ZLIB_LEVEL = 5; // as in Apache's client
     private static final int ZSTD_LEVEL = 3;
     private static final int CHUNK_BYTES = 8 * 1024;

@@ -1,6 +1,7 @@
 package io.apogeemq.client.consumer;
 
 import io.apogeemq.client.error.ClientConfigException;
+import java.util.List;
 
 /**
  * A listener's result.
@@ -56,6 +57,43 @@ public final class ConsumeResult {
                     "delay level '" + delayLevel + "' of a retry must be 1 to " + MAX_LEVEL);
         }
         return new ConsumeResult("RETRY_AT_LEVEL_" + delayLevel, delayLevel, 0);
+    }
+
+    /**
+     * @deprecated there are more results than these constants
+     */
+    @Deprecated
+    public static ConsumeResult[] values() {
+        return new ConsumeResult[] {SUCCESS, RETRY_LATER, DEAD_LETTER};
+    }
+
+    /**
+     * @deprecated use the constants
+     */
+    @Deprecated
+    public static ConsumeResult valueOf(String name) {
+        for (ConsumeResult result : values()) {
+            if (name.equals(result.name)) {
+                return result;
+            }
+        }
+        throw new IllegalArgumentException("result '" + name + "' is none of " + List.of(values()));
+    }
+
+    /**
+     * @deprecated use {@link #toString}
+     */
+    @Deprecated
+    public String name() {
+        return name;
+    }
+
+    /**
+     * @deprecated compare with the constants; other results have -1
+     */
+    @Deprecated
+    public int ordinal() {
+        return List.of(values()).indexOf(this);
     }
 
     /** How many messages of a batch of this size are consumed: the first ones. */

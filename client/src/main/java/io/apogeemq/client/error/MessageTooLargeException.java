@@ -26,4 +26,12 @@ public final class MessageTooLargeException extends InvalidMessageException {
     public long maxBytes() {
         return maxBytes;
     }
+
+    /**
+     * @deprecated use {@link #maxBytes()}
+     */
+    @Deprecated
+    public long mostBytes() {
+        return maxBytes;
+    }
 }

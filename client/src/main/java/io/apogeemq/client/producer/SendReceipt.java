@@ -40,6 +40,29 @@ public record SendReceipt(
         requireNonNull(recallHandle, "recallHandle");
     }
 
+    /**
+     * @deprecated pass the recall handle, too
+     */
+    @Deprecated
+    public SendReceipt(
+            SendStatus status,
+            List<String> messageIds,
+            String offsetMessageId,
+            MessageQueue queue,
+            long queueOffset,
+            String transactionId,
+            String regionId) {
+        this(
+                status,
+                messageIds,
+                offsetMessageId,
+                queue,
+                queueOffset,
+                transactionId,
+                regionId,
+                Optional.empty());
+    }
+
     /** The receipt of one message of a batch. */
     SendReceipt ofOne(int index, String itsOffsetMessageId) {
         String id = messageIds.get(index);

@@ -112,6 +112,22 @@ public final class ConfigKey {
         return builder.build();
     }
 
+    /**
+     * @deprecated use {@link #withoutEffect}; this one refuses any value and says {@code instead}
+     */
+    @Deprecated
+    public static ConfigKey removed(String name, String instead) {
+        return string(name)
+                .means(instead)
+                .checkedBy(
+                        text ->
+                                text.isEmpty()
+                                        ? Optional.empty()
+                                        : Optional.of(
+                                                "no value, the setting was removed: " + instead))
+                .build();
+    }
+
     public String name() {
         return name;
     }

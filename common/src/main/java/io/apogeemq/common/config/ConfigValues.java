@@ -81,6 +81,14 @@ public final class ConfigValues {
         return notice;
     }
 
+    /**
+     * @deprecated use {@link #notice}
+     */
+    @Deprecated
+    public List<String> notices() {
+        return notice().stream().toList();
+    }
+
     ConfigValues with(Map<String, ConfigSetting> changed) {
         Map<String, ConfigSetting> merged = new LinkedHashMap<>(settings);
         merged.putAll(changed);

@@ -26,7 +26,7 @@ public final class NearestName {
     }
 
     /** Edit distance: the number of characters to insert, delete or change. */
-    private static int distance(String a, String b) {
+    static int distance(String a, String b) {
         int[] previous = new int[b.length() + 1];
         int[] current = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {

@@ -206,6 +206,14 @@ public final class Message {
             return delay(PropertyKeys.TIMER_DELIVER_MS, time.toEpochMilli());
         }
 
+        /**
+         * @deprecated use {@link #deliverAt}
+         */
+        @Deprecated
+        public Builder deliverAtMillis(long epochMillis) {
+            return deliverAt(Instant.ofEpochMilli(epochMillis));
+        }
+
         private Builder delay(String property, long value) {
             DELAYS.forEach(properties::remove);
             properties.put(property, Long.toString(value));
