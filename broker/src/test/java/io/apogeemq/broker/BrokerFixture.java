@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.pull.PullConfig;
 import io.apogeemq.broker.registration.RegistrationConfig;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.remoting.client.ClientConfig;
@@ -36,6 +37,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
 /** A broker on free ports with its files in the test's directory, and a client connected to it. */
@@ -50,6 +52,7 @@ public final class BrokerFixture implements AutoCloseable {
     private final UnaryOperator<BrokerConfig> change;
     private final StoreFiles files;
     private final String[] settings;
+    private final AtomicLong skippedMillis = new AtomicLong();
     private BrokerServer broker;
 
     /** Starts a broker; settings are {@code key=value} words. */
@@ -60,24 +63,33 @@ public final class BrokerFixture implements AutoCloseable {
     /** Starts a broker with store settings that have no key. */
     public BrokerFixture(
             UnaryOperator<StoreConfig> storeChange, Path directory, String... settings) {
-        this(config -> config.withStore(storeChange), StoreFiles.onDisk(), directory, settings);
+        this(storeChange, StoreFiles.onDisk(), directory, settings);
     }
 
     /** Starts a broker with another file system. */
     public BrokerFixture(StoreFiles files, Path directory, String... settings) {
-        this(UnaryOperator.identity(), files, directory, settings);
+        this(files, UnaryOperator.identity(), directory, settings);
+    }
+
+    /** Starts a broker with both. */
+    public BrokerFixture(
+            UnaryOperator<StoreConfig> storeChange,
+            StoreFiles files,
+            Path directory,
+            String... settings) {
+        this(files, config -> config.withStore(storeChange), directory, settings);
     }
 
     /** Starts a broker with pull limits that have no key. */
     public BrokerFixture(Path directory, UnaryOperator<PullConfig> pulls) {
-        this(config -> config.withPull(pulls.apply(config.pull())), StoreFiles.onDisk(), directory);
+        this(StoreFiles.onDisk(), config -> config.withPull(pulls.apply(config.pull())), directory);
     }
 
     /** Starts a broker that renews and repeats its registrations a hundred times as often. */
     public static BrokerFixture registeringOften(Path directory, String... settings) {
         return new BrokerFixture(
-                config -> config.withRegistration(BrokerFixture::hundredTimesAsOften),
                 StoreFiles.onDisk(),
+                config -> config.withRegistration(BrokerFixture::hundredTimesAsOften),
                 directory,
                 settings);
     }
@@ -92,8 +104,8 @@ public final class BrokerFixture implements AutoCloseable {
     }
 
     private BrokerFixture(
-            UnaryOperator<BrokerConfig> change,
             StoreFiles files,
+            UnaryOperator<BrokerConfig> change,
             Path directory,
             String... settings) {
         this.change = change;
@@ -129,7 +141,9 @@ public final class BrokerFixture implements AutoCloseable {
     private BrokerServer started() {
         BrokerServer server =
                 new BrokerServer(
-                        change.apply(config(directory, settings)), Machine.of(loops), files);
+                        change.apply(config(directory, settings)),
+                        Machine.of(loops, new SkippingClock()),
+                        files);
         server.start();
         return server;
     }
@@ -138,6 +152,30 @@ public final class BrokerFixture implements AutoCloseable {
     public void restart() {
         broker.close();
         broker = started();
+    }
+
+    /** Sets the broker's time of day forward. */
+    public void skip(Duration time) {
+        skippedMillis.addAndGet(time.toMillis());
+    }
+
+    /** Stops the broker, and starts it again as if that time had passed. */
+    public void restartAfter(Duration time) {
+        broker.close();
+        skip(time);
+        broker = started();
+    }
+
+    private final class SkippingClock implements Clock {
+        @Override
+        public long millis() {
+            return System.currentTimeMillis() + skippedMillis.get();
+        }
+
+        @Override
+        public long nanoTime() {
+            return System.nanoTime();
+        }
     }
 
     public BrokerServer broker() {

@@ -23,7 +23,12 @@ import java.util.concurrent.ScheduledExecutorService;
 public interface Machine extends Loops {
     /** The real machine; the io threads belong to the caller. */
     static Machine of(EventLoops ioThreads) {
-        return new RealMachine(ioThreads);
+        return of(ioThreads, Clock.SYSTEM);
+    }
+
+    /** The real machine with another time of day. */
+    static Machine of(EventLoops ioThreads, Clock clock) {
+        return new RealMachine(ioThreads, clock);
     }
 
     Clock clock();

@@ -21,12 +21,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.Consumer;
 
-/** The system clock, the threads of the JVM, and sockets. */
-record RealMachine(EventLoops ioThreads) implements Machine {
-    @Override
-    public Clock clock() {
-        return Clock.SYSTEM;
-    }
+/** A clock, the threads of the JVM, and sockets. */
+record RealMachine(EventLoops ioThreads, Clock clock) implements Machine {
 
     @Override
     public Loop loop(String name, Loop.Turn turn, Consumer<Throwable> onFailure) {
