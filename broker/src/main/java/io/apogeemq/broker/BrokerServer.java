@@ -11,6 +11,7 @@ import io.apogeemq.broker.failover.RoleKeeper;
 import io.apogeemq.broker.failover.Slaves;
 import io.apogeemq.broker.failover.Stall;
 import io.apogeemq.broker.replication.StoreChanges;
+import io.apogeemq.common.concurrent.FailingTasks;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.remoting.machine.Machine;
@@ -249,6 +250,7 @@ public final class BrokerServer implements AutoCloseable {
     private void roleThreadFailed(Throwable cause) {
         hasFailed = true;
         log.error("this broker no longer changes its role, restart it", cause);
+        store.get().failingTasks().ended("role", cause);
     }
 
     private void closeTerm() {
@@ -311,6 +313,11 @@ public final class BrokerServer implements AutoCloseable {
             if (term != null) {
                 roles.master().ifPresent(term::follow);
             }
+        }
+
+        @Override
+        public FailingTasks failingTasks() {
+            return store.get().failingTasks();
         }
 
         @Override

@@ -394,13 +394,13 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             server.start();
         }
         slave.ifPresent(SlaveParts::start);
-        every(REPLICATION_INTERVAL, this::expireReplication);
-        every(EXPIRY_INTERVAL, tables::expire);
-        every(EXPIRY_INTERVAL, truncation::expire);
-        every(SAMPLE_INTERVAL, tables.stats()::sample);
+        every(REPLICATION_INTERVAL, task("replica-expiry", this::expireReplication));
+        every(EXPIRY_INTERVAL, task("client-expiry", tables::expire));
+        every(EXPIRY_INTERVAL, task("truncation-expiry", truncation::expire));
+        every(SAMPLE_INTERVAL, task("statistics", tables.stats()::sample));
         every(
                 config.values().duration(BrokerConfigKeys.FLUSH_CONSUMER_OFFSET_INTERVAL),
-                () -> admin.execute(tables::write));
+                () -> admin.execute(task("groups", tables::write)));
         UnusedGroups unused =
                 new UnusedGroups(
                         tables.groups(),
@@ -408,12 +408,14 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                         tables.topics(),
                         tables.stats(),
                         store::hasQueue);
-        every(CLEANING_INTERVAL, () -> admin.execute(unused::clean));
+        every(CLEANING_INTERVAL, () -> admin.execute(task("unused-groups", unused::clean)));
         tables.live().onChange(this::onPermissionChange);
         tables.live()
                 .onChange(
                         () -> store.retention().change(RetentionKeys.read(tables.live().values())));
 
+        store.failingTasks().watch("consume-offsets", tables.offsetFile()::trouble);
+        store.failingTasks().watch("registration", registration::trouble);
         registration.start();
     }
 
@@ -428,6 +430,19 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                 interval.toMillis(),
                 interval.toMillis(),
                 TimeUnit.MILLISECONDS);
+    }
+
+    /** The same work, listed under this name while it fails. */
+    private Runnable task(String name, Runnable work) {
+        return () -> {
+            try {
+                work.run();
+                store.failingTasks().succeeded(name);
+            } catch (RuntimeException | Error e) {
+                store.failingTasks().failed(name, e);
+                throw e;
+            }
+        };
     }
 
     private static void runLogged(Runnable work) {

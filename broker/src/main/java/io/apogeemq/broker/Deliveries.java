@@ -55,7 +55,7 @@ final class Deliveries implements AutoCloseable {
         HostAddress host = config.identity().storeHost();
         this.copier =
                 new MessageCopier(store, host, topic -> tables.topics().find(topic).isPresent());
-        this.timer = new TimerThread(clock, loops);
+        this.timer = new TimerThread(clock, loops, store.failingTasks());
         this.progress =
                 new DeliveryProgress(
                         store.smallFiles(), config.configDir(), store, executor, clock);

@@ -1,6 +1,7 @@
 package io.apogeemq.store;
 
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.FailingTasks;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.common.concurrent.OffsetWatermark;
 import io.apogeemq.common.io.DurableFiles;
@@ -106,6 +107,7 @@ public final class MessageStore implements AutoCloseable {
     private final CommitLog commitLog;
     private final Visibility visibility;
     private final ReplicaLog replicaLog;
+    private final FailingTasks failingTasks;
     private final FlushThread flushThread;
     private final DispatchThread dispatchThread;
     private final RegistryWriter registryWriter;
@@ -129,9 +131,11 @@ public final class MessageStore implements AutoCloseable {
             StoreOpener.Opened opened,
             ArrivalListener listener,
             Clock clock,
-            Loops loops,
+            Loops threads,
             WriteGate gate,
             DiskSpaceGuard guard) {
+        this.failingTasks = new FailingTasks(clock);
+        Loops loops = failingTasks.watching(threads);
         this.gate = gate;
         this.files = files;
         this.layout = new StoreLayout(config.rootDir(), config.commitLogDir());
@@ -244,6 +248,17 @@ public final class MessageStore implements AutoCloseable {
                                 config.delayLevels(),
                                 opened.checkpoint()::checksumsFrom);
         this.replicaLog = new ReplicaLog(commitLog, gate, this::written);
+        watchTasks();
+    }
+
+    private void watchTasks() {
+        failingTasks.watch("preallocate", commitLog::trouble);
+        failingTasks.watch("dispatch", dispatchThread::trouble);
+        failingTasks.watch(
+                "checkpoint", () -> String.join(" ", checkpointThread.troubles()).strip());
+        failingTasks.watch("retention", retention::trouble);
+        failingTasks.watch("scrub", scrub::trouble);
+        failingTasks.watch("index", () -> stats().index().trouble().orElse(""));
     }
 
     /** Confirms what was flushed. */
@@ -887,6 +902,11 @@ public final class MessageStore implements AutoCloseable {
         }
         troubles.removeIf(String::isEmpty);
         return troubles;
+    }
+
+    /** The background tasks that fail: those of the store, and those that its user reports here. */
+    public FailingTasks failingTasks() {
+        return failingTasks;
     }
 
     /** Deletes old log files, also on request, and reports the disk usage. */

@@ -14,7 +14,6 @@ import io.apogeemq.store.StoreStats;
 import io.apogeemq.store.retention.DiskUsage;
 import io.apogeemq.store.verify.ScrubStatus;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -74,6 +73,7 @@ public final class RuntimeTable {
         addStore(rows);
         addDisk(rows);
         addQueues(rows);
+        addFailingTasks(rows);
         return rows;
     }
 
@@ -143,6 +143,14 @@ public final class RuntimeTable {
         addVerification(rows, now.scrub());
     }
 
+    private void addFailingTasks(SortedMap<String, String> rows) {
+        SortedMap<String, String> failing = store.failingTasks().problems();
+        rows.put(
+                "apogee.failingTasks",
+                failing.isEmpty() ? "none" : String.join(",", failing.keySet()));
+        failing.forEach((task, problem) -> rows.put("apogee.failingTask." + task, problem));
+    }
+
     private static void addVerification(SortedMap<String, String> rows, ScrubStatus verified) {
         rows.put(
                 "apogee.storeVerifyState",
@@ -171,7 +179,10 @@ public final class RuntimeTable {
             logDisk = store.retention().logDisk();
             rootDisk = store.retention().rootDisk();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the free space of the store's disks", e);
+            // The other rows are needed most when a disk is broken.
+            put(rows, "commitLogDiskRatio", -1);
+            put(rows, "consumeQueueDiskRatio", -1);
+            return;
         }
         rows.put("commitLogDiskRatio", ratio(logDisk));
         rows.put("commitLogDiskRatio_" + logDisk.path(), ratio(logDisk));

@@ -151,6 +151,7 @@ public final class DeliveryProgress implements TimedWork, AutoCloseable {
                         executor)
                 .whenComplete(
                         (done, failure) -> {
+                            store.failingTasks().completed("delay-offsets", failure);
                             if (failure != null) {
                                 log.warn(
                                         "progress of delayed messages not saved, will retry",

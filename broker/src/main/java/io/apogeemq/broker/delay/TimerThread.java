@@ -1,6 +1,7 @@
 package io.apogeemq.broker.delay;
 
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.FailingTasks;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.concurrent.Loops;
@@ -17,7 +18,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threads: tasks are added before {@link #start} and run on the thread {@code timer}.
  *
- * <p>Errors: a task that throws is logged and runs again after a second; the others go on.
+ * <p>Errors: a task that throws is logged, listed as failing, and runs again after a second; the
+ * others go on.
  */
 public final class TimerThread implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(TimerThread.class);
@@ -28,17 +30,23 @@ public final class TimerThread implements AutoCloseable {
     private final long startNanos;
     private final List<Task> tasks = new ArrayList<>(); // complete before start
     private final LogThrottle failures;
+    private final FailingTasks failing;
     private final Loop loop;
 
-    public TimerThread(Clock clock, Loops loops) {
+    public TimerThread(Clock clock, Loops loops, FailingTasks failing) {
+        this.failing = failing;
         this.clock = clock;
         this.startNanos = clock.nanoTime();
         this.failures = new LogThrottle(LOG_INTERVAL, clock);
         this.loop =
-                loops.loop(
-                        "timer",
-                        this::turn,
-                        e -> log.error("delayed messages are no longer delivered, restart", e));
+                failing.watching(loops)
+                        .loop(
+                                "timer",
+                                this::turn,
+                                e ->
+                                        log.error(
+                                                "delayed messages are no longer delivered, restart",
+                                                e));
     }
 
     /** Adds a task, which first runs at the start. */
@@ -80,7 +88,7 @@ public final class TimerThread implements AutoCloseable {
         private final AtomicLong atNanos = new AtomicLong(); // since the start
 
         private Task(String name, TimedWork work) {
-            this.name = name;
+            this.name = name.replace(' ', '-'); // it is part of a key in the broker's status
             this.work = work;
         }
 
@@ -98,8 +106,10 @@ public final class TimerThread implements AutoCloseable {
             long wait;
             try {
                 wait = work.run();
+                failing.succeeded(name);
             } catch (Exception | VirtualMachineError e) { // the boundary: the others must go on
                 wait = RETRY_MILLIS;
+                failing.failed(name, e);
                 long suppressed = failures.pass();
                 if (suppressed != LogThrottle.SUPPRESSED) {
                     log.warn("will retry task={} suppressed={}", name, suppressed, e);

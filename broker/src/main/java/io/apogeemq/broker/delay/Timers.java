@@ -284,6 +284,7 @@ public final class Timers implements TimedWork, AutoCloseable {
                         .thenRunAsync(() -> flush(now), executor)
                         .whenComplete(
                                 (done, failure) -> {
+                                    store.failingTasks().completed("timer-flush", failure);
                                     if (failure != null) {
                                         log.warn("timers can't be flushed, will retry", failure);
                                     }

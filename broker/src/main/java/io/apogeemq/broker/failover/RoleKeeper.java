@@ -2,6 +2,7 @@ package io.apogeemq.broker.failover;
 
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.FailingTasks;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.remoting.client.Caller;
@@ -41,6 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RoleKeeper implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RoleKeeper.class);
+    private static final String TASK = "heartbeat";
     private static final long NOT_REGISTERED = -1;
     private static final int UNKNOWN_EPOCH = -1;
     private static final byte[] NO_BODY = {};
@@ -61,6 +63,9 @@ public final class RoleKeeper implements AutoCloseable {
 
         /** The epoch that its log ends in; 0 if it is not known. */
         int epoch();
+
+        /** Where failed heartbeats are reported. */
+        FailingTasks failingTasks();
 
         /** Whether it can lead. */
         Condition condition();
@@ -124,9 +129,12 @@ public final class RoleKeeper implements AutoCloseable {
                         clock);
         this.thread =
                 machine.loop(
-                        "heartbeat",
+                        TASK,
                         this::turn,
-                        e -> log.error("this broker no longer changes its role, restart it", e));
+                        e -> {
+                            log.error("this broker no longer changes its role, restart it", e);
+                            broker.failingTasks().ended(TASK, e);
+                        });
     }
 
     public void start() {
@@ -157,6 +165,7 @@ public final class RoleKeeper implements AutoCloseable {
             }
             heartbeat();
             lastProblem = "";
+            broker.failingTasks().succeeded(TASK);
         } catch (ControllerClient.Refused e) {
             if (e.code() == ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED) {
                 id = NOT_REGISTERED;
@@ -170,6 +179,7 @@ public final class RoleKeeper implements AutoCloseable {
 
     private void problem(Exception e) {
         String text = String.valueOf(e.getMessage());
+        broker.failingTasks().failed(TASK, text);
         if (!text.equals(lastProblem) && !isClosing) {
             lastProblem = text;
             log.warn("no decision from the controller, trying again why={}", text);

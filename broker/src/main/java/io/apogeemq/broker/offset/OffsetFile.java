@@ -39,6 +39,7 @@ public final class OffsetFile {
     private final ConsumerOffsets offsets;
     private final Clock clock;
     private final ReentrantLock writeLock = new ReentrantLock();
+    private volatile String trouble = ""; // written under writeLock
 
     public OffsetFile(DurableFiles files, Path configDir, ConsumerOffsets offsets, Clock clock) {
         this.path = configDir.resolve("consumerOffset.json");
@@ -114,6 +115,11 @@ public final class OffsetFile {
         return isLater ? lightQueues : usual;
     }
 
+    /** Why the last write failed; empty if it did not. */
+    public String trouble() {
+        return trouble;
+    }
+
     /** Writes the table if it changed; a failure is logged and retried. */
     public void writeIfChanged() {
         writeLock.lock();
@@ -121,8 +127,10 @@ public final class OffsetFile {
             if (offsets.takeChanged(clock.millis())) {
                 file.write(offsets.snapshot());
             }
+            trouble = "";
         } catch (MqException e) {
             offsets.noteChange();
+            trouble = e.getMessage();
             log.error(
                     "can't write consumer offsets, messages may be consumed again after a restart",
                     e);

@@ -220,7 +220,9 @@ public final class Redrives implements AutoCloseable {
         long wait = RETRY_MILLIS;
         try {
             wait = run.turn();
+            store.failingTasks().succeeded("redrive");
         } catch (RuntimeException e) { // the boundary of a redrive: it is not given up
+            store.failingTasks().failed("redrive", e);
             log.warn("will retry redrive id={}", run.status().id(), e);
         } finally {
             isInTurn.set(false);

@@ -71,6 +71,7 @@ final class NamesrvLink {
     private Optional<DataVersion> registeredVersion =
             Optional.empty(); // of the last full registration
     private boolean hasFailed; // since the last success
+    private volatile String trouble = ""; // any thread reads
     private Duration nextRetry;
     private Future<?> timer;
     private volatile boolean registered; // written by: scheduler
@@ -98,6 +99,10 @@ final class NamesrvLink {
 
     boolean isRegistered() {
         return registered;
+    }
+
+    String trouble() {
+        return trouble;
     }
 
     void start() {
@@ -336,6 +341,7 @@ final class NamesrvLink {
         registered = true;
 
         hasFailed = false;
+        trouble = "";
         nextRetry = config.firstRetry();
         setTimer(config.period());
         register();
@@ -351,6 +357,7 @@ final class NamesrvLink {
         }
         registered = false;
         hasFailed = true;
+        trouble = "name server '" + address + "': " + problem;
         needsFull = true;
         registeredVersion = Optional.empty();
         setTimer(nextRetry);

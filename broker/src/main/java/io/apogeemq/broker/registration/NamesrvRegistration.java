@@ -174,4 +174,11 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
         }
         return count;
     }
+
+    /** Why registrations fail; empty if none does. */
+    public String trouble() {
+        return String.join(
+                "; ",
+                links.stream().map(NamesrvLink::trouble).filter(it -> !it.isEmpty()).toList());
+    }
 }

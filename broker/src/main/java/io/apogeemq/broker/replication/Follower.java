@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Follower implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Follower.class);
+    private static final String TASK = "ha-follow";
 
     private static final Duration FIRST_RETRY = Duration.ofMillis(20);
     private static final Duration RETRY = Duration.ofSeconds(1);
@@ -83,10 +84,15 @@ public final class Follower implements AutoCloseable {
         this.clock = machine.clock();
         this.lastChange = new LastChange(clock, "became a slave");
         this.thread =
-                machine.loop(
-                        "ha-follow",
-                        this::turn,
-                        e -> log.error("this slave no longer follows its master, restart it", e));
+                store.failingTasks()
+                        .watching(machine)
+                        .loop(
+                                TASK,
+                                this::turn,
+                                e ->
+                                        log.error(
+                                                "this slave no longer follows its master, restart it",
+                                                e));
     }
 
     public void start() {
@@ -181,6 +187,7 @@ public final class Follower implements AutoCloseable {
             stream = link.connect(follow);
             connectedNanos = clock.nanoTime();
             state = new State("following", Optional.of(from));
+            store.failingTasks().succeeded(TASK);
             lastChange.note("connected to master " + from);
             log.info("following the master master={} from={}", from, store.offsets().max());
         }
@@ -197,6 +204,9 @@ public final class Follower implements AutoCloseable {
         closeLink();
         stream = null;
         state = new State(text, at);
+        if (!isClosing) {
+            store.failingTasks().failed(TASK, text);
+        }
         if (!text.equals(lastProblem) && !isClosing) {
             lastProblem = text;
             lastChange.note(text);
@@ -260,5 +270,6 @@ public final class Follower implements AutoCloseable {
         isClosing = true;
         closeLink();
         thread.close();
+        store.failingTasks().succeeded(TASK);
     }
 }

@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Replication implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Replication.class);
+    private static final String TASK = "ha-accept";
 
     private static final int MAX_CONNECTIONS = 32;
     private static final Duration ACCEPT_RETRY = Duration.ofSeconds(1);
@@ -79,10 +80,15 @@ public final class Replication implements AutoCloseable {
                         address -> machine.isRefused(address, PROBE_TIMEOUT),
                         machine.clock());
         this.acceptor =
-                machine.loop(
-                        "ha-accept",
-                        this::accept,
-                        e -> log.error("slaves can no longer connect, restart this broker", e));
+                store.failingTasks()
+                        .watching(machine)
+                        .loop(
+                                TASK,
+                                this::accept,
+                                e ->
+                                        log.error(
+                                                "slaves can no longer connect, restart this broker",
+                                                e));
     }
 
     /** Whether a replica is in sync. */
@@ -128,6 +134,7 @@ public final class Replication implements AutoCloseable {
     }
 
     private long accept() {
+        store.failingTasks().succeeded(TASK); // waiting for the next replica is no failure
         try {
             Link link = server.accept();
             if (connections.size() >= MAX_CONNECTIONS) {
@@ -143,6 +150,7 @@ public final class Replication implements AutoCloseable {
             return Loop.UNTIL_WOKEN;
         } catch (IOException e) { // of one connection, or out of file descriptors
             log.warn("a replica could not connect", e);
+            store.failingTasks().failed(TASK, e);
             return ACCEPT_RETRY.toNanos();
         }
     }

@@ -42,6 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TableCopies implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(TableCopies.class);
+    private static final String TASK = "ha-tables";
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -104,10 +105,15 @@ public final class TableCopies implements AutoCloseable {
         this.clock = machine.clock();
         this.dueNanos = clock.nanoTime();
         this.thread =
-                machine.loop(
-                        "ha-tables",
-                        this::turn,
-                        e -> log.error("topics and offsets are no longer copied, restart", e));
+                store.failingTasks()
+                        .watching(machine)
+                        .loop(
+                                TASK,
+                                this::turn,
+                                e ->
+                                        log.error(
+                                                "topics and offsets are no longer copied, restart",
+                                                e));
     }
 
     public void start() {
@@ -143,7 +149,11 @@ public final class TableCopies implements AutoCloseable {
             changes.caughtUp();
             copiedOver = link;
             isFailing = false;
+            store.failingTasks().succeeded(TASK);
         } catch (IOException | RuntimeException e) {
+            if (!link.closed().isDone()) {
+                store.failingTasks().failed(TASK, e);
+            }
             if (!isFailing && !link.closed().isDone()) {
                 isFailing = true;
                 log.warn(
@@ -254,5 +264,6 @@ public final class TableCopies implements AutoCloseable {
     @Override
     public void close() {
         thread.close();
+        store.failingTasks().succeeded(TASK);
     }
 }

@@ -226,7 +226,7 @@ final class DelaySimulation {
                         clock,
                         disk,
                         loops);
-        TimerThread timer = new TimerThread(clock, loops);
+        TimerThread timer = new TimerThread(clock, loops, store.failingTasks());
         progress = new DeliveryProgress(store.smallFiles(), CONFIG, store, Runnable::run, clock);
         TimerStore timerStore = store.openTimers(TopicName.TIMER_WHEEL, TIMERS);
         long from =

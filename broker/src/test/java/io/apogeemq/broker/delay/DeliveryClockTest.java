@@ -63,7 +63,7 @@ class DeliveryClockTest {
                         clock,
                         disk,
                         loops);
-        TimerThread thread = new TimerThread(clock, loops);
+        TimerThread thread = new TimerThread(clock, loops, store.failingTasks());
         MessageCopier copier = new MessageCopier(store, HOST, topic -> true);
         CopiedSources none = new CopiedSources(store, store.offsets().max());
         files = store.openTimers(TopicName.TIMER_WHEEL, SIZES);
@@ -160,7 +160,7 @@ class DeliveryClockTest {
                         store,
                         new MessageCopier(store, HOST, topic -> true),
                         new CopiedSources(store, 0),
-                        new TimerThread(clock, loops));
+                        new TimerThread(clock, loops, store.failingTasks()));
 
         assertTrue(withoutProgress.oldestWaiting() <= waiting);
     }

@@ -60,7 +60,7 @@ class FarTimersTest {
                         clock,
                         StoreFiles.onDisk(),
                         loops);
-        TimerThread timer = new TimerThread(clock, loops);
+        TimerThread timer = new TimerThread(clock, loops, store.failingTasks());
         TimerStore files = store.openTimers(TopicName.TIMER_WHEEL, TimerConfig.DEFAULT);
         timers =
                 new Timers(

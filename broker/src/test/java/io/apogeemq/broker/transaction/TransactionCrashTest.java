@@ -165,7 +165,7 @@ class TransactionCrashTest {
             ConsumerOffsets offsets = new ConsumerOffsets(store::nextOffset);
             offsetFile = new OffsetFile(disk, CONFIG_DIR, offsets, clock);
             offsetFile.load(store.offsets().max() > 0, Set.of());
-            TimerThread timer = new TimerThread(clock, loops);
+            TimerThread timer = new TimerThread(clock, loops, store.failingTasks());
             DeliveryProgress progress =
                     new DeliveryProgress(disk, CONFIG_DIR, store, Runnable::run, clock);
             Executor sameThread = Runnable::run;

@@ -64,7 +64,7 @@ public final class RetentionTask implements AutoCloseable {
     private final List<MappedFile> stillMapped = new ArrayList<>();
     private long nextNanos;
     private int deletedInRound;
-    private boolean failing;
+    private volatile String trouble = ""; // any thread reads
 
     /**
      * @param notNeededBelow end of the log that is flushed, dispatched and covered by the
@@ -108,6 +108,11 @@ public final class RetentionTask implements AutoCloseable {
             log.warn("disk usage can't be read, will retry", e);
         }
         loop.start();
+    }
+
+    /** Why the last round failed; empty if it did not. */
+    public String trouble() {
+        return trouble;
     }
 
     /** Changes the settings. */
@@ -172,13 +177,13 @@ public final class RetentionTask implements AutoCloseable {
         boolean goesOn = false;
         try {
             goesOn = look(now);
-            failing = false;
+            trouble = "";
         } catch (IOException | RuntimeException e) { // also from what keeps old files
             requestedFiles.set(0);
-            if (!failing) {
-                failing = true;
+            if (trouble.isEmpty()) {
                 log.warn("old files can't be deleted, will retry", e);
             }
+            trouble = "old files can't be deleted: " + e;
         }
         wait = (goesOn ? now.pauseBetweenFiles() : interval(now)).toNanos();
         nextNanos = clock.nanoTime() + wait;

@@ -35,6 +35,7 @@ public final class Scrub implements AutoCloseable {
     private static final long MAX_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long MIN_BYTES_PER_SECOND = 64 << 10;
     private static final int KEPT_PER_KIND = 20;
+    private static final String FAILED = "it failed: ";
     private static final long NO_REQUEST = 0;
 
     private final OpenStore store;
@@ -101,6 +102,12 @@ public final class Scrub implements AutoCloseable {
     /** Status of the running or latest verification. */
     public ScrubStatus status() {
         return status;
+    }
+
+    /** Why the latest verification failed; empty if it did not. */
+    public String trouble() {
+        String problem = status.problem();
+        return problem.startsWith(FAILED) ? problem : "";
     }
 
     private long turn() {
@@ -194,7 +201,7 @@ public final class Scrub implements AutoCloseable {
 
     private void failed(IOException cause) {
         log.warn("verification failed, the next one runs on schedule", cause);
-        end(false, "it failed: " + cause.getMessage());
+        end(false, FAILED + cause.getMessage());
     }
 
     private void end(boolean isComplete, String problem) {
