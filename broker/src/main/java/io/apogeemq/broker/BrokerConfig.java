@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.BrokerConfigKeys.BrokerRole;
 import io.apogeemq.broker.config.BrokerIdentity;
+import io.apogeemq.broker.config.ConfigConflicts;
 import io.apogeemq.broker.config.DelayKeys;
 import io.apogeemq.broker.config.HostAddresses;
 import io.apogeemq.broker.config.IndexKeys;
@@ -18,19 +19,17 @@ import io.apogeemq.broker.replication.ReplicationConfig;
 import io.apogeemq.broker.send.SendConfig;
 import io.apogeemq.broker.topic.TopicRules;
 import io.apogeemq.common.config.ConfigException;
-import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigProblem;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.store.StoreConfig;
 import io.apogeemq.store.flush.FlushConfig;
-import io.apogeemq.store.index.IndexConfig;
 import io.apogeemq.store.timer.TimerConfig;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -104,19 +103,19 @@ public record BrokerConfig(
      * @throws ConfigException with all problems
      */
     public static BrokerConfig of(ConfigValues values, Optional<Path> file, Path home) {
-        requireSupported(values);
+        List<ConfigProblem> conflicts = ConfigConflicts.of(values);
+        if (!conflicts.isEmpty()) {
+            throw new ConfigException(conflicts);
+        }
         StoreConfig store = store(values, home);
-        BrokerIdentity identity = identity(values);
+        BrokerIdentity identity = identity(values).advertising(values);
         return new BrokerConfig(
                 identity,
                 values.text(BrokerConfigKeys.BIND_ADDRESS),
                 topics(values),
                 send(values),
                 pull(values),
-                RegistrationConfig.of(
-                        values.addresses(BrokerConfigKeys.NAMESRV_ADDR),
-                        values.duration(BrokerConfigKeys.REGISTER_NAME_SERVER_PERIOD),
-                        values.duration(BrokerConfigKeys.REGISTER_BROKER_TIMEOUT_MILLS)),
+                registration(values),
                 store,
                 DelayKeys.timers(values),
                 store.rootDir().resolve("config"),
@@ -138,70 +137,6 @@ public record BrokerConfig(
                                 store.commitLogDir().toString()));
     }
 
-    private static void requireSupported(ConfigValues values) {
-        List<ConfigProblem> problems = new ArrayList<>();
-        for (ConfigKey key : BrokerConfigKeys.UNSUPPORTED_SWITCHES) {
-            if (values.bool(key)) {
-                problems.add(problem(values, key, key.meaning()));
-            }
-        }
-        boolean isElected = values.bool(ReplicationKeys.ENABLE_CONTROLLER_MODE);
-        if (isElected && values.addresses(ReplicationKeys.CONTROLLER_ADDR).isEmpty()) {
-            problems.add(
-                    problem(
-                            values,
-                            ReplicationKeys.CONTROLLER_ADDR,
-                            "enableControllerMode=true needs the controllers: host:port;host:port"));
-        }
-        boolean isSlave = ReplicationKeys.role(values) == BrokerRole.SLAVE;
-        long id = values.longOf(BrokerConfigKeys.BROKER_ID);
-        if (!isElected && (isSlave ? id <= 0 : id != 0)) {
-            problems.add(
-                    problem(
-                            values,
-                            BrokerConfigKeys.BROKER_ID,
-                            isSlave
-                                    ? "a slave needs an id above 0, another one than the other slaves"
-                                    : "a master has the id 0; for a slave set brokerRole=SLAVE"));
-        }
-        if (isSlave && values.addresses(BrokerConfigKeys.NAMESRV_ADDR).isEmpty()) {
-            problems.add(
-                    problem(
-                            values,
-                            BrokerConfigKeys.NAMESRV_ADDR,
-                            "a slave finds its master through a name server"));
-        }
-        int port = values.intOf(BrokerConfigKeys.LISTEN_PORT);
-        if (port == 1 || port == 2) {
-            problems.add(
-                    problem(
-                            values,
-                            BrokerConfigKeys.LISTEN_PORT,
-                            "the broker also listens on the port two below: use 3 or more"));
-        }
-        if (values.text(BrokerConfigKeys.STORE_PATH_COMMIT_LOG).contains(",")) {
-            problems.add(
-                    problem(
-                            values,
-                            BrokerConfigKeys.STORE_PATH_COMMIT_LOG,
-                            "this release has no log on several disks: use one directory"));
-        }
-        if (!problems.isEmpty()) {
-            throw new ConfigException(problems);
-        }
-    }
-
-    private static ConfigProblem problem(ConfigValues values, ConfigKey key, String text) {
-        String value = values.text(key);
-        String source =
-                values.settings().stream()
-                        .filter(setting -> setting.key() == key)
-                        .map(setting -> setting.source())
-                        .findFirst()
-                        .orElse("default");
-        return new ConfigProblem(key.name(), value, source, "is '" + value + "'; " + text);
-    }
-
     private static BrokerIdentity identity(ConfigValues values) {
         int port = values.intOf(BrokerConfigKeys.LISTEN_PORT);
         int haPort = values.intOf(BrokerConfigKeys.HA_LISTEN_PORT);
@@ -216,6 +151,13 @@ public record BrokerConfig(
                 port,
                 haIp.isEmpty() ? ip : haIp,
                 haPort == 0 ? port + 1 : haPort);
+    }
+
+    private static RegistrationConfig registration(ConfigValues values) {
+        return RegistrationConfig.of(
+                values.addresses(BrokerConfigKeys.NAMESRV_ADDR),
+                values.duration(BrokerConfigKeys.REGISTER_NAME_SERVER_PERIOD),
+                values.duration(BrokerConfigKeys.REGISTER_BROKER_TIMEOUT_MILLS));
     }
 
     private static TopicRules topics(ConfigValues values) {
@@ -257,15 +199,6 @@ public record BrokerConfig(
                 values.bool(BrokerConfigKeys.LITE_PULL_MESSAGE_ENABLE));
     }
 
-    private static IndexConfig index(ConfigValues values) {
-        try {
-            return IndexKeys.read(values);
-        } catch (IllegalArgumentException e) {
-            throw new ConfigException(
-                    List.of(problem(values, IndexKeys.MAX_INDEX_NUM, e.getMessage())));
-        }
-    }
-
     private static StoreConfig store(ConfigValues values, Path home) {
         Path root =
                 values.path(BrokerConfigKeys.STORE_PATH_ROOT_DIR)
@@ -290,7 +223,7 @@ public record BrokerConfig(
                             .flush(flush)
                             .retention(RetentionKeys.read(values))
                             .scrub(ScrubKeys.read(values))
-                            .index(index(values))
+                            .index(IndexKeys.read(values))
                             .delayLevels(DelayKeys.levels(values))
                             .preallocateBytes(Math.min(defaults.preallocateBytes(), logFileBytes))
                             .appendPropertyCrc(
@@ -300,10 +233,8 @@ public record BrokerConfig(
         } catch (IllegalArgumentException e) { // inconsistent sizes
             throw new ConfigException(
                     List.of(
-                            problem(
-                                    values,
-                                    BrokerConfigKeys.MAPPED_FILE_SIZE_COMMIT_LOG,
-                                    e.getMessage())));
+                            values.problem(
+                                    BrokerConfigKeys.MAPPED_FILE_SIZE_COMMIT_LOG, e.getMessage())));
         }
     }
 
@@ -340,18 +271,33 @@ public record BrokerConfig(
                         Map.of(
                                 BrokerConfigKeys.BROKER_ROLE.name(), role.name(),
                                 BrokerConfigKeys.BROKER_ID.name(), Long.toString(brokerId)));
+        return with(inRole);
+    }
+
+    /** A copy with the settings that have changed at run time. */
+    BrokerConfig with(ConfigValues current) {
+        int maxBytes = renewed(store.maxMessageBytes(), it -> send(it).maxMessageBytes(), current);
         return new BrokerConfig(
-                identity.withId(brokerId),
+                renewed(identity, identity::advertising, current)
+                        .withId(current.longOf(BrokerConfigKeys.BROKER_ID)),
                 bindAddress,
                 topics,
-                send(inRole),
-                pull,
-                registration,
-                store,
+                renewed(send, BrokerConfig::send, current),
+                renewed(pull, BrokerConfig::pull, current),
+                renewed(registration, BrokerConfig::registration, current),
+                store.toBuilder()
+                        .sizes(store.commitLogFileBytes(), store.consumeQueueFileBytes(), maxBytes)
+                        .build(),
                 timers,
                 configDir,
-                inRole,
+                current,
                 file);
+    }
+
+    /** Keeps a part whose keys are unchanged: it may have values that no key sets. */
+    private <T> T renewed(T part, Function<ConfigValues, T> read, ConfigValues current) {
+        T next = read.apply(current);
+        return next.equals(read.apply(values)) ? part : next;
     }
 
     /** A copy with other limits for pulls. */

@@ -237,7 +237,7 @@ public final class BrokerServer implements AutoCloseable {
             if (elected.isPresent()) {
                 elected.get().epochs.begin(next.leadership().epoch(), store.applyAll());
             } else {
-                store.fetchFromOtherSlaves();
+                store.fetchFromOtherSlaves(config.with(settings));
                 store.applyAll();
             }
         } else if (elected.isPresent() && elected.get().epoch() == 0) {
@@ -361,7 +361,7 @@ public final class BrokerServer implements AutoCloseable {
         return config.identity().port();
     }
 
-    /** The address for clients, {@code ip:port}. */
+    /** The address that was advertised at the start, {@code ip:port}. */
     public String address() {
         return config.identity().address();
     }

@@ -103,6 +103,9 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
     private final Server server;
     private final boolean inheritsServer;
     private final NamesrvRegistration registration;
+    private final GroupMembers members;
+    private final PullProcessor pulls;
+    private volatile int registeredPermission; // written by: admin
 
     private record Step(String name, AutoCloseable part) {}
 
@@ -156,7 +159,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             if (leadership.isElected()) {
                 tables.topics().renewVersion(leadership.epoch());
             }
-            GroupMembers members =
+            members =
                     new GroupMembers(
                             config.identity(), config.registration().nameServers(), client, clock);
             replication =
@@ -203,7 +206,8 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             roleChange =
                     new RoleChange(
                             tables.live(), () -> slave.flatMap(SlaveParts::master), roles, machine);
-            requests = requests(processors(coldRead, client));
+            pulls = pulls(coldRead);
+            requests = requests(processors(client));
             inheritsServer = before.isPresent();
             server =
                     opened(
@@ -232,24 +236,28 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
         return part;
     }
 
-    private BrokerRequests.Processors processors(Workers coldRead, Caller routeClient) {
+    private PullProcessor pulls(Workers coldRead) {
+        return new PullProcessor(
+                config.pull(),
+                config.identity(),
+                store,
+                tables.live(),
+                new PullProcessor.Tables(
+                        tables.topics(),
+                        tables.groups(),
+                        tables.consumers(),
+                        tables.offsets(),
+                        truncation,
+                        tables.filters(),
+                        tables.stats()),
+                longPolls,
+                coldRead,
+                this::slavesRead);
+    }
+
+    private BrokerRequests.Processors processors(Caller routeClient) {
         return new BrokerRequests.Processors(
-                new PullProcessor(
-                        config.pull(),
-                        config.identity(),
-                        store,
-                        tables.live(),
-                        new PullProcessor.Tables(
-                                tables.topics(),
-                                tables.groups(),
-                                tables.consumers(),
-                                tables.offsets(),
-                                truncation,
-                                tables.filters(),
-                                tables.stats()),
-                        longPolls,
-                        coldRead,
-                        this::slavesRead),
+                pulls,
                 new HeartbeatProcessor(
                         tables.consumers(),
                         tables.producers(),
@@ -280,8 +288,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                         () -> registration.changesRegistered()),
                 new ServerRebalance(
                         tables.consumers(),
-                        TopicRoutes.ofNameServers(
-                                config.registration().nameServers(), routeClient)),
+                        TopicRoutes.ofNameServers(registration::nameServers, routeClient)),
                 replication,
                 store::hasUnconfirmedTail,
                 () -> election.ifPresent(it -> it.onNotice().run()),
@@ -385,6 +392,8 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
      */
     void start() {
         tables.topics().addListener(longPolls);
+        registeredPermission = tables.live().brokerPermission();
+        tables.live().onChange(this::onSettingsChange);
         store.onWritten(replication::wake);
         replication.start(config.bindAddress());
         master.ifPresent(MasterParts::start);
@@ -409,13 +418,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                         tables.stats(),
                         store::hasQueue);
         every(CLEANING_INTERVAL, () -> admin.execute(task("unused-groups", unused::clean)));
-        tables.live().onChange(this::onPermissionChange);
-        tables.live()
-                .onChange(
-                        () -> store.retention().change(RetentionKeys.read(tables.live().values())));
 
-        store.failingTasks().watch("consume-offsets", tables.offsetFile()::trouble);
-        store.failingTasks().watch("registration", registration::trouble);
         registration.start();
     }
 
@@ -460,9 +463,19 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
         slave.ifPresent(parts -> parts.follower().closeIfSilent());
     }
 
-    private void onPermissionChange() {
-        tables.topics().renewVersion();
-        registration.registerAll();
+    private void onSettingsChange() {
+        BrokerConfig current = config.with(settings());
+        pulls.change(current.pull());
+        replication.change(current.replication());
+        members.change(current.identity(), current.registration().nameServers());
+        store.retention().change(RetentionKeys.read(current.values()));
+
+        registration.change(current.identity(), current.registration());
+        if (registeredPermission != tables.live().brokerPermission()) {
+            tables.topics().renewVersion();
+            registration.registerAll();
+            registeredPermission = tables.live().brokerPermission();
+        }
     }
 
     /** The brokers that follow this one. */

@@ -58,6 +58,8 @@ final class MasterParts implements AutoCloseable {
         this.ackPolicy =
                 new AckPolicy(
                         config.send(), store.confirmed(), replication.replicas(), scheduler, clock);
+        // A store that was opened again for this role has the limit of the start.
+        store.limitMessageSize(config.store().maxMessageBytes());
         HostAddress host = config.identity().storeHost();
         this.lockJournal =
                 config.failover()
@@ -86,6 +88,14 @@ final class MasterParts implements AutoCloseable {
                         replication.replicas(),
                         admin,
                         clock);
+        tables.live()
+                .onChange(
+                        () -> {
+                            BrokerConfig changed = config.with(tables.live().values());
+                            store.limitMessageSize(changed.store().maxMessageBytes());
+                            send.change(changed.send());
+                            ackPolicy.change(changed.send());
+                        });
         return new BrokerRequests.MasterProcessors(
                 send,
                 new SendBackProcessor(

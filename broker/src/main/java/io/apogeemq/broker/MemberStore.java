@@ -83,7 +83,7 @@ final class MemberStore implements AutoCloseable {
         openWithoutHole();
         if (isSynchronous || isIncomplete || store.mayHaveLostMessages()) {
             try (Caller client = machine.client()) {
-                GroupMembers members = members(client);
+                GroupMembers members = members(config, client);
                 CatchUp catchUp = new CatchUp(config.identity(), store, machine);
                 if (store.offsets().max() == 0 && !isIncomplete) {
                     catchUp.requireEmptySlaves(members);
@@ -98,16 +98,16 @@ final class MemberStore implements AutoCloseable {
     }
 
     /** For a slave that an operator promotes: another one may have more of the log. */
-    void fetchFromOtherSlaves() {
+    void fetchFromOtherSlaves(BrokerConfig current) {
         try (Caller client = machine.client()) {
             new CatchUp(config.identity().withId(0), store, machine)
-                    .run(members(client), Duration.ZERO);
+                    .run(members(current, client), Duration.ZERO);
         }
     }
 
-    private GroupMembers members(Caller client) {
+    private GroupMembers members(BrokerConfig current, Caller client) {
         return new GroupMembers(
-                config.identity(), config.registration().nameServers(), client, machine.clock());
+                current.identity(), current.registration().nameServers(), client, machine.clock());
     }
 
     /**

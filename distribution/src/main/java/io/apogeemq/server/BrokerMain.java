@@ -107,7 +107,7 @@ public final class BrokerMain implements ServerProgram {
             return values;
         }
         return resolver(start)
-                .option(
+                .fallback(
                         isProperty ? "-D" + NAMESRV_PROPERTY : NAMESRV_VARIABLE,
                         BrokerConfigKeys.NAMESRV_ADDR,
                         isProperty ? property : variable)

@@ -2,19 +2,17 @@ package io.apogeemq.namesrv;
 
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigFile;
-import io.apogeemq.common.config.ConfigKey;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,22 +57,14 @@ final class ConfigProcessor {
             }
             changes.put(entry.key(), entry.value());
         }
-        if (!changes.isEmpty()) {
-            apply(changes);
-            log.info("settings changed keys={} file={}", changes.keySet(), updatePath());
+        String remark = String.join("; ", apply(changes));
+        if (remark.isEmpty()) {
+            log.info("settings changed keys={}", changes.keySet());
+        } else {
+            log.warn("settings changed; {} keys={}", remark, changes.keySet());
         }
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, remark(changes.keySet())));
-    }
-
-    /** Names the keys that take effect only after a restart. */
-    private static String remark(Set<String> keys) {
-        List<String> later =
-                keys.stream()
-                        .flatMap(key -> NamesrvConfig.SCHEMA.key(key).stream())
-                        .filter(key -> key.hasEffect() && !key.isReloadable())
-                        .map(ConfigKey::name)
-                        .toList();
-        return later.isEmpty() ? null : "takes effect after a restart: " + later;
+        reply.send(
+                RemotingCommand.response(ResponseCode.SUCCESS, remark.isEmpty() ? null : remark));
     }
 
     private static String text(RemotingCommand request) {
@@ -90,20 +80,13 @@ final class ConfigProcessor {
         }
     }
 
-    private void apply(Map<String, String> changes) {
+    private List<String> apply(Map<String, String> changes) {
         try {
-            live.update(changes);
+            return live.update(changes);
         } catch (ConfigException e) {
             throw new RequestRefused(ResponseCode.INVALID_PARAMETER, e.getMessage());
-        } catch (IOException e) {
-            log.error("can't write settings, nothing was changed file={}", updatePath(), e);
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_ERROR,
-                    "file '" + updatePath() + "' can't be written, nothing was changed: " + e);
+        } catch (MqException e) {
+            throw new RequestRefused(ResponseCode.SYSTEM_ERROR, e.getMessage());
         }
-    }
-
-    private Object updatePath() {
-        return live.config().updatePath();
     }
 }

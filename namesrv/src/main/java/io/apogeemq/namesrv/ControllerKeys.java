@@ -12,6 +12,7 @@ import io.apogeemq.namesrv.controller.raft.RaftConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -68,21 +69,23 @@ final class ControllerKeys {
      * @throws ConfigException if this controller is none of its members
      */
     static RaftConfig raft(ConfigValues values, Path home) {
-        SortedMap<String, String> peers = peers(values.text(PEERS));
-        String self = values.text(SELF);
-        if (!peers.containsKey(self)) {
-            throw new ConfigException(
-                    List.of(
-                            new ConfigProblem(
-                                    SELF.name(),
-                                    self,
-                                    "any source",
-                                    "is '"
-                                            + self
-                                            + "', which is none of controllerDLegerPeers: "
-                                            + peers.keySet())));
+        List<ConfigProblem> conflicts = conflicts(values);
+        if (!conflicts.isEmpty()) {
+            throw new ConfigException(conflicts);
         }
-        return new RaftConfig(values.text(GROUP), self, peers, storePath(values, home));
+        return new RaftConfig(
+                values.text(GROUP),
+                values.text(SELF),
+                peers(values.text(PEERS)),
+                storePath(values, home));
+    }
+
+    /** The settings with which a controller can't start. */
+    static List<ConfigProblem> conflicts(ConfigValues values) {
+        Set<String> ids = peers(values.text(PEERS)).keySet();
+        return ids.contains(values.text(SELF))
+                ? List.of()
+                : List.of(values.problem(SELF, "expected one of controllerDLegerPeers: " + ids));
     }
 
     static Path storePath(ConfigValues values, Path home) {

@@ -280,13 +280,12 @@ public final class NamesrvConfig {
         return home.resolve("data").resolve("namesrv");
     }
 
-    /**
-     * Returns a copy with other values for some keys.
-     *
-     * @throws ConfigException when a key is not known or a value is wrong
-     */
-    NamesrvConfig with(Map<String, String> changes) {
-        return new NamesrvConfig(SCHEMA.update(values, changes), home, file);
+    ConfigValues values() {
+        return values;
+    }
+
+    NamesrvConfig with(ConfigValues changed) {
+        return new NamesrvConfig(changed, home, file);
     }
 
     public ServerConfig server() {

@@ -92,7 +92,10 @@ class NamesrvSettingsTest {
 
             assertEquals(ResponseCode.SUCCESS, answer.code());
             assertEquals(
-                    "takes effect after a restart: [scanNotActiveBrokerInterval]", answer.remark());
+                    "takes effect after a restart: [scanNotActiveBrokerInterval]; first remove"
+                            + " from the command line or the environment:"
+                            + " [scanNotActiveBrokerInterval]",
+                    answer.remark());
         }
     }
 
@@ -177,6 +180,21 @@ class NamesrvSettingsTest {
             assertEquals(ResponseCode.SYSTEM_ERROR, early.code());
             assertTrue(early.remark().startsWith("name server not ready"), early.remark());
             assertEquals(ResponseCode.TOPIC_NOT_EXIST, late.code());
+        }
+    }
+
+    @Test
+    void appliesAChangeThatCannotBeSavedAndSaysSo() throws IOException {
+        Path file = Files.createFile(home.resolve("file")).resolve("namesrv.properties");
+        try (RunningNamesrv namesrv =
+                new RunningNamesrv(home, Map.of("configStorePath", file.toString()))) {
+            Answer applied = update(namesrv, "enableElectUncleanMaster=true\n");
+            Answer dropped = update(namesrv, "scanNotActiveBrokerInterval=9000\n");
+
+            assertEquals(ResponseCode.SUCCESS, applied.code());
+            assertTrue(applied.remark().contains("not saved"), applied.remark());
+            assertTrue(shown(namesrv).contains("enableElectUncleanMaster=true"));
+            assertEquals(ResponseCode.SYSTEM_ERROR, dropped.code());
         }
     }
 }

@@ -909,6 +909,15 @@ public final class MessageStore implements AutoCloseable {
         return failingTasks;
     }
 
+    /**
+     * Changes the largest body that is appended.
+     *
+     * @throws IllegalArgumentException if a log file can't hold it
+     */
+    public void limitMessageSize(int bytes) {
+        commitLog.limitSizes(bytes, bytes + StoreConfig.MAX_RECORD_OVERHEAD_BYTES);
+    }
+
     /** Deletes old log files, also on request, and reports the disk usage. */
     public RetentionTask retention() {
         return retention;

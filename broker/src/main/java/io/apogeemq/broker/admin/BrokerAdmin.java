@@ -66,13 +66,14 @@ public final class BrokerAdmin {
     }
 
     /**
-     * Handles UPDATE_BROKER_CONFIG (25). Unknown keys, invalid values, and keys that need a restart
-     * are rejected with a reason, and nothing changes.
+     * Handles UPDATE_BROKER_CONFIG (25). The remark says what is not saved, or needs a restart.
      */
     public void update(RemotingCommand request, Reply reply) {
         Map<String, String> changes = PropertiesText.read(request.bodyBytes());
+        List<String> blackList =
+                List.of(config.values().text(BrokerConfigKeys.CONFIG_BLACK_LIST).split("[;\\s]+"));
         for (String key : changes.keySet()) {
-            if (NOT_REMOTELY_CHANGEABLE.contains(key)) {
+            if (NOT_REMOTELY_CHANGEABLE.contains(key) || blackList.contains(key)) {
                 reply.fail(ResponseCode.NO_PERMISSION, "Can not update config in black list.");
                 return;
             }
@@ -86,25 +87,23 @@ public final class BrokerAdmin {
             return;
         }
         if (role.isAskedBy(changes)) {
-            role.begin(changes, temporary -> confirm(changes, temporary, reply));
+            role.begin(changes, warnings -> confirm(changes, warnings, reply));
         } else {
             confirm(changes, config.update(changes), reply);
         }
     }
 
-    private static void confirm(Map<String, String> changes, List<String> temporary, Reply reply) {
+    private static void confirm(Map<String, String> changes, List<String> warnings, Reply reply) {
+        String remark = String.join("; ", warnings);
         log.info(
                 "settings changed by an administrator keys={} peer={}",
                 changes.keySet(),
                 reply.connection().remoteAddress());
+        if (!remark.isEmpty()) { // RocketMQ's tools don't show the remark
+            log.warn("changed settings: {}", remark);
+        }
         reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS,
-                        temporary.isEmpty()
-                                ? null
-                                : "only until the next start, because the command line or the environment"
-                                        + " also sets: "
-                                        + String.join(", ", temporary)));
+                RemotingCommand.response(ResponseCode.SUCCESS, remark.isEmpty() ? null : remark));
     }
 
     private Duration reservedTime(Map<String, String> changes) {

@@ -68,7 +68,7 @@ public final class RoleChange {
     /**
      * Writes the role to the configuration file and begins the change.
      *
-     * @param answer gets the keys that will revert at the next start. Called before the change,
+     * @param answer gets warnings about the next start. Called before the change,
      *     which may close all connections
      * @throws RequestRefused if the broker can't take the role; nothing changes then
      */
@@ -79,14 +79,14 @@ public final class RoleChange {
         if (!isChanging.compareAndSet(false, true)) {
             throw refused("this broker is changing its role already; try again in a moment");
         }
-        List<String> temporary;
+        List<String> warnings;
         try {
-            temporary = config.save(both);
+            warnings = config.save(both);
         } catch (RuntimeException e) {
             isChanging.set(false);
             throw e;
         }
-        answer.accept(temporary);
+        answer.accept(warnings);
         broker.assign(ReplicationKeys.role(next), id(next));
     }
 

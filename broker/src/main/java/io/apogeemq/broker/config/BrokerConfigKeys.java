@@ -56,16 +56,21 @@ public final class BrokerConfigKeys {
                             "SYNC_MASTER: messages are acknowledged when slaves have them; SLAVE: copies its master")
                     .build();
     public static final ConfigKey NAMESRV_ADDR =
-            ConfigKey.addresses("namesrvAddr").means("name servers to register with").build();
+            ConfigKey.addresses("namesrvAddr")
+                    .reloadable()
+                    .means("name servers to register with")
+                    .build();
 
     // ports and addresses
     public static final ConfigKey LISTEN_PORT =
             ConfigKey.integer("listenPort")
                     .defaultsTo(10911)
                     .range(0, 65_535)
+                    .reloadable()
                     .means(
                             "port for clients; the broker also listens on the port two below; 0:"
-                                    + " any free port")
+                                    + " any free port. A change is advertised at once, and bound"
+                                    + " after a restart")
                     .build();
     public static final ConfigKey BIND_ADDRESS =
             ConfigKey.string("bindAddress")
@@ -76,7 +81,15 @@ public final class BrokerConfigKeys {
     public static final ConfigKey BROKER_IP1 =
             ConfigKey.string("brokerIP1")
                     .defaultShownAs("the host's address")
+                    .reloadable()
                     .means("address advertised to clients")
+                    .build();
+    public static final ConfigKey ADVERTISED_PORT =
+            ConfigKey.integer("advertisedPort")
+                    .range(0, 65_535)
+                    .defaultShownAs("listenPort")
+                    .reloadable()
+                    .means("port advertised to clients, behind a port mapping; 0: listenPort")
                     .build();
     public static final ConfigKey BROKER_IP2 =
             ConfigKey.string("brokerIP2")
@@ -170,27 +183,32 @@ public final class BrokerConfigKeys {
             ConfigKey.bytes("maxMessageSize")
                     .defaultsTo(4 << 20)
                     .range(1024, 12 << 20)
+                    .reloadable()
                     .means("maximum size of a message body")
                     .build();
     public static final ConfigKey LONG_POLLING_ENABLE =
             ConfigKey.bool("longPollingEnable")
                     .defaultsTo("true")
+                    .reloadable()
                     .means("a pull may wait as long as it requests; false: shortPollingTimeMills")
                     .build();
     public static final ConfigKey SHORT_POLLING_TIME_MILLS =
             ConfigKey.duration("shortPollingTimeMills", TimeUnit.MILLISECONDS)
                     .defaultsTo(1_000)
+                    .reloadable()
                     .means("how long a pull waits without long polling")
                     .build();
     public static final ConfigKey LITE_PULL_MESSAGE_ENABLE =
             ConfigKey.bool("litePullMessageEnable")
                     .defaultsTo("true")
+                    .reloadable()
                     .means("lite pull consumers may pull")
                     .build();
     public static final ConfigKey MAX_TRANSFER_BYTES =
             ConfigKey.bytes("maxTransferBytesOnMessageInMemory")
                     .defaultsTo(1 << 20)
                     .range(1024, 16 << 20)
+                    .reloadable()
                     .means(
                             "maximum size of a pull; the first message is returned whatever its"
                                     + " size")
@@ -199,6 +217,7 @@ public final class BrokerConfigKeys {
             ConfigKey.integer("maxTransferCountOnMessageInMemory")
                     .defaultsTo(4096)
                     .range(1, 4096)
+                    .reloadable()
                     .means("maximum number of messages per pull")
                     .build();
 
@@ -206,12 +225,14 @@ public final class BrokerConfigKeys {
     public static final ConfigKey REGISTER_NAME_SERVER_PERIOD =
             ConfigKey.duration("registerNameServerPeriod", TimeUnit.MILLISECONDS)
                     .defaultsTo(30_000)
+                    .reloadable()
                     .means("how often the broker registers; limited to 10 to 60 seconds")
                     .build();
     public static final ConfigKey REGISTER_BROKER_TIMEOUT_MILLS =
             ConfigKey.duration("registerBrokerTimeoutMills", TimeUnit.MILLISECONDS)
                     .defaultsTo(24_000)
                     .range(1, Long.MAX_VALUE)
+                    .reloadable()
                     .means("timeout for responses of name servers")
                     .build();
 
@@ -263,7 +284,13 @@ public final class BrokerConfigKeys {
             ConfigKey.duration("syncFlushTimeout", TimeUnit.MILLISECONDS)
                     .defaultsTo(5_000)
                     .range(1, Long.MAX_VALUE)
+                    .reloadable()
                     .means("SYNC_FLUSH: how long a producer waits for the flush")
+                    .build();
+
+    public static final ConfigKey CONFIG_BLACK_LIST =
+            ConfigKey.string("configBlackList")
+                    .means("keys that tools may not change, separated by ';'")
                     .build();
 
     /**
@@ -289,7 +316,7 @@ public final class BrokerConfigKeys {
                         .section("Identity")
                         .add(BROKER_CLUSTER_NAME, BROKER_NAME, BROKER_ID, BROKER_ROLE)
                         .add(NAMESRV_ADDR, LISTEN_PORT, BIND_ADDRESS, BROKER_IP1, BROKER_IP2)
-                        .add(IO_TRANSPORT)
+                        .add(ADVERTISED_PORT, IO_TRANSPORT)
                         .section("Replication")
                         .add(HA_LISTEN_PORT)
                         .add(ReplicationKeys.all())
@@ -323,7 +350,9 @@ public final class BrokerConfigKeys {
                         .section("Transactional messages")
                         .add(TransactionKeys.all())
                         .section("Index of keys")
-                        .add(IndexKeys.all());
+                        .add(IndexKeys.all())
+                        .section("Settings")
+                        .add(CONFIG_BLACK_LIST);
         schema.section("Not in this release").add(UNSUPPORTED_SWITCHES.toArray(ConfigKey[]::new));
         addPeerKeys(schema);
         return schema.build();

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigProblem;
+import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.store.append.HostAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -15,9 +16,10 @@ import java.util.List;
  * @param brokerName name of the master and its slaves together
  * @param brokerId 0 for the master
  * @param ip address for clients
- * @param port port for clients
+ * @param port port to listen on for clients
  * @param haIp address for slaves
  * @param haPort port for slaves
+ * @param advertisedPort port that clients connect to
  */
 public record BrokerIdentity(
         String clusterName,
@@ -26,7 +28,8 @@ public record BrokerIdentity(
         String ip,
         int port,
         String haIp,
-        int haPort) {
+        int haPort,
+        int advertisedPort) {
 
     public BrokerIdentity {
         requireNonNull(clusterName, "clusterName");
@@ -35,12 +38,28 @@ public record BrokerIdentity(
         requireNonNull(haIp, "haIp");
     }
 
+    /** A broker that advertises the port on which it listens. */
+    public BrokerIdentity(
+            String clusterName,
+            String brokerName,
+            long brokerId,
+            String ip,
+            int port,
+            String haIp,
+            int haPort) {
+        this(clusterName, brokerName, brokerId, ip, port, haIp, haPort, port);
+    }
+
     /**
      * The address stored in records and message ids.
      *
      * @throws ConfigException if the configured name can't be resolved
      */
     public InetAddress inetAddress() {
+        return lookUp(ip, "start");
+    }
+
+    static InetAddress lookUp(String ip, String source) {
         try {
             return InetAddress.getByName(ip);
         } catch (UnknownHostException e) {
@@ -49,19 +68,19 @@ public record BrokerIdentity(
                             new ConfigProblem(
                                     "brokerIP1",
                                     ip,
-                                    "start",
+                                    source,
                                     "is '" + ip + "', which cannot be looked up; use an address")));
         }
     }
 
     /** That address with the port, as records have it. */
     public HostAddress storeHost() {
-        return HostAddress.of(inetAddress().getAddress(), port);
+        return HostAddress.of(inetAddress().getAddress(), advertisedPort);
     }
 
     /** {@code ip:port} for clients. */
     public String address() {
-        return ip + ':' + port;
+        return ip + ':' + advertisedPort;
     }
 
     /** {@code ip:port} for slaves. */
@@ -71,12 +90,37 @@ public record BrokerIdentity(
 
     /** A copy with another id, after a change of the role. */
     public BrokerIdentity withId(long newId) {
-        return new BrokerIdentity(clusterName, brokerName, newId, ip, port, haIp, haPort);
+        return new BrokerIdentity(
+                clusterName, brokerName, newId, ip, port, haIp, haPort, advertisedPort);
     }
 
     /** A copy with the actual port, if the configured one was 0. */
     public BrokerIdentity withPort(int newPort) {
         int newHaPort = haPort == port + 1 ? newPort + 1 : haPort;
-        return new BrokerIdentity(clusterName, brokerName, brokerId, ip, newPort, haIp, newHaPort);
+        return new BrokerIdentity(
+                clusterName,
+                brokerName,
+                brokerId,
+                ip,
+                newPort,
+                haIp,
+                newHaPort,
+                advertisedPort == port ? newPort : advertisedPort);
+    }
+
+    /** A copy that advertises the address of these settings, and listens where it did. */
+    public BrokerIdentity advertising(ConfigValues values) {
+        String newIp = values.text(BrokerConfigKeys.BROKER_IP1);
+        int advertised = values.intOf(BrokerConfigKeys.ADVERTISED_PORT);
+        int newPort = advertised == 0 ? values.intOf(BrokerConfigKeys.LISTEN_PORT) : advertised;
+        return new BrokerIdentity(
+                clusterName,
+                brokerName,
+                brokerId,
+                newIp.isEmpty() ? HostAddresses.advertised() : newIp,
+                port,
+                haIp,
+                haPort,
+                newPort == 0 ? port : newPort);
     }
 }

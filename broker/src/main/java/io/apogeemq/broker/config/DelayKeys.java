@@ -27,6 +27,7 @@ public final class DelayKeys {
             ConfigKey.duration("timerMaxDelaySec", TimeUnit.SECONDS)
                     .defaultsTo(TimeUnit.DAYS.toSeconds(3))
                     .range(1, TimeUnit.DAYS.toSeconds(3653))
+                    .reloadable()
                     .means("how far ahead the delivery time of a message may be, at most ten years")
                     .build();
 

@@ -2,38 +2,46 @@ package io.apogeemq.broker.config;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.config.ConfigException;
-import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigProblem;
-import io.apogeemq.common.config.ConfigSetting;
+import io.apogeemq.common.config.ConfigType;
+import io.apogeemq.common.config.ConfigUpdates;
 import io.apogeemq.common.config.ConfigValues;
-import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.protocol.DataVersion;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The current settings of a broker. Reloadable ones are read here each time; all others were passed
- * to their components at start.
- *
- * <p>A change takes effect after it was written to the configuration file, if there is one.
+ * The current settings of a broker. Reloadable ones are read here each time, or passed on by a
+ * listener; all others were passed to their components at start. {@link ConfigUpdates} saves changes.
  *
  * <p>Threads: read by any thread without a lock. {@code changeLock} serialises changes and is held
- * while the file is written, so they come from admin threads only.
+ * while the file is written and listeners run, so they come from admin threads only.
  */
 public final class LiveConfig {
+    /** The store can't be opened with other values. */
+    private static final Set<ConfigKey> FILE_SIZES =
+            Set.of(
+                    BrokerConfigKeys.MAPPED_FILE_SIZE_COMMIT_LOG,
+                    BrokerConfigKeys.MAPPED_FILE_SIZE_CONSUME_QUEUE,
+                    DelayKeys.TIMER_LOG_FILE_BYTES);
+
+    /** A controller learns these when the broker starts. */
+    private static final Set<ConfigKey> ADDRESS =
+            Set.of(
+                    BrokerConfigKeys.BROKER_IP1,
+                    BrokerConfigKeys.LISTEN_PORT,
+                    BrokerConfigKeys.ADVERTISED_PORT);
+
     private final Clock clock;
-    private final ConfigValues given; // at the start
-    private final Optional<Path> file;
-    private final boolean isFileMissing; // at start: the first change creates it
+    private final ConfigUpdates updates;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final ReentrantLock changeLock = new ReentrantLock();
 
@@ -50,9 +58,7 @@ public final class LiveConfig {
      */
     public LiveConfig(ConfigValues values, Optional<Path> file, Clock clock) {
         this.clock = clock;
-        this.given = values;
-        this.file = file;
-        this.isFileMissing = file.isPresent() && !Files.exists(file.get());
+        this.updates = new ConfigUpdates(BrokerConfigKeys.SCHEMA, file);
         publish(values);
     }
 
@@ -94,100 +100,76 @@ public final class LiveConfig {
     /**
      * Changes settings at run time. Writes a file: not for io threads.
      *
-     * @return keys that will revert at the next start, because the command line or the
-     *     environment sets them too
-     * @throws ConfigException if a key is unknown or needs a restart, or a value is invalid;
-     *     nothing changes then
-     * @throws MqException if the file can't be written; nothing changes then
+     * @return warnings for the operator
+     * @throws MqException if the change is refused; nothing changes then
      */
     public List<String> update(Map<String, String> changes) {
         changeLock.lock();
         try {
-            ConfigValues changed = BrokerConfigKeys.SCHEMA.update(values, changes);
-            requireReloadable(changes, changed);
-            writeFile(changes);
-            publish(changed);
+            requireChangeable(BrokerConfigKeys.SCHEMA.update(values, changes));
+            ConfigUpdates.Outcome outcome =
+                    updates.apply(values, changes, this::isLive, ConfigConflicts::of);
+            List<String> warnings = new ArrayList<>(outcome.warnings());
+            if (differs(BrokerConfigKeys.LISTEN_PORT, outcome.values())) {
+                warnings.add("the broker listens on its present port until a restart");
+            }
+            publish(outcome.values());
             version = version.next(0, clock.millis());
+            listeners.forEach(Runnable::run);
+            return warnings;
         } finally {
             changeLock.unlock();
         }
-        for (Runnable listener : listeners) {
-            listener.run();
-        }
-        return temporary(changes);
     }
 
-    /** Like {@link #update}, but only writes the file: the caller puts the changes into effect. */
+    /** Like {@link #update}, but only writes the file: the caller checks and applies the changes. */
     public List<String> save(Map<String, String> changes) {
         changeLock.lock();
         try {
-            writeFile(changes);
+            return updates.apply(values, changes, key -> true, any -> List.of()).warnings();
         } finally {
             changeLock.unlock();
         }
-        return temporary(changes);
     }
 
-    private List<String> temporary(Map<String, String> changes) {
-        return given.settings().stream()
-                .filter(ConfigSetting::beatsFile)
-                .map(setting -> setting.key().name())
-                .filter(changes::containsKey)
-                .toList();
-    }
-
-    /** Takes the settings of another role, without writing them or calling listeners. */
+    /** Takes the settings of another role, without writing them; drops the old role's listeners. */
     public void replace(ConfigValues inRole) {
         changeLock.lock();
         try {
+            listeners.clear();
             publish(inRole);
         } finally {
             changeLock.unlock();
         }
     }
 
-    private void requireReloadable(Map<String, String> changes, ConfigValues changed) {
+    private boolean isLive(ConfigKey key) {
+        return key.isReloadable()
+                && !(ADDRESS.contains(key) && values.bool(ReplicationKeys.ENABLE_CONTROLLER_MODE));
+    }
+
+    private void requireChangeable(ConfigValues asked) {
         List<ConfigProblem> problems = new ArrayList<>();
-        changes.forEach(
-                (name, value) -> {
-                    ConfigKey key = BrokerConfigKeys.SCHEMA.key(name).orElseThrow();
-                    boolean isSame = !key.hasEffect() || values.text(key).equals(changed.text(key));
-                    if (!isSame && !key.isReloadable()) {
-                        problems.add(
-                                new ConfigProblem(
-                                        name,
-                                        value,
-                                        "update",
-                                        "takes effect at start only: change it in the config file and"
-                                                + " restart the broker"));
-                    }
-                });
+        for (ConfigKey key : BrokerConfigKeys.SCHEMA.keys()) {
+            if (key.type() == ConfigType.PATH && differs(key, asked)) {
+                problems.add(
+                        asked.problem(
+                                key,
+                                "tools can't change a path: edit the config file and restart"));
+            } else if (FILE_SIZES.contains(key) && values.bytes(key) != asked.bytes(key)) {
+                problems.add(asked.problem(key, "the size is fixed once the store exists"));
+            }
+        }
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);
         }
+        if (differs(BrokerConfigKeys.BROKER_IP1, asked)) {
+            BrokerIdentity.lookUp(asked.text(BrokerConfigKeys.BROKER_IP1), "update");
+        }
     }
 
-    private void writeFile(Map<String, String> changes) {
-        if (file.isEmpty()) {
-            return;
-        }
-        ConfigFile content =
-                isFileMissing && !Files.exists(file.get())
-                        ? ConfigFile.parse(file.get().toString(), "")
-                        : ConfigFile.read(file.get());
-        for (Map.Entry<String, String> change : changes.entrySet()) {
-            if (BrokerConfigKeys.SCHEMA.key(change.getKey()).orElseThrow().hasEffect()) {
-                content = content.with(change.getKey(), change.getValue());
-            }
-        }
-        try {
-            content.write(file.get());
-        } catch (IOException e) {
-            throw new MqException(
-                    ErrorCategory.FAULT,
-                    "config file '" + file.get() + "' can't be written, nothing was changed: " + e,
-                    e);
-        }
+    private boolean differs(ConfigKey key, ConfigValues other) {
+        return !values.text(key).equals(other.text(key));
     }
 
     private void publish(ConfigValues current) {

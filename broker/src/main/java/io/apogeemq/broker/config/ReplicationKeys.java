@@ -18,6 +18,7 @@ public final class ReplicationKeys {
             ConfigKey.integer("inSyncReplicas")
                     .defaultsTo(1)
                     .range(1, 16)
+                    .reloadable()
                     .means(
                             "SYNC_MASTER: copies, the master's included, behind a SEND_OK; at least 2"
                                     + " whatever the value")
@@ -26,12 +27,14 @@ public final class ReplicationKeys {
             ConfigKey.integer("minInSyncReplicas")
                     .defaultsTo(1)
                     .range(1, 16)
+                    .reloadable()
                     .means(
                             "SYNC_MASTER: with fewer members in sync, the master included, messages are"
                                     + " refused")
                     .build();
     public static final ConfigKey ENABLE_AUTO_IN_SYNC_REPLICAS =
             ConfigKey.bool("enableAutoInSyncReplicas")
+                    .reloadable()
                     .means(
                             "SYNC_MASTER: if there are fewer slaves than inSyncReplicas asks for, those"
                                     + " in sync suffice for a SEND_OK")
@@ -40,12 +43,14 @@ public final class ReplicationKeys {
             ConfigKey.duration("haMaxTimeSlaveNotCatchup", TimeUnit.MILLISECONDS)
                     .defaultsTo(2_000)
                     .range(100, 3_600_000)
+                    .reloadable()
                     .means("a slave that is behind for longer is no longer waited for")
                     .build();
     public static final ConfigKey SLAVE_TIMEOUT =
             ConfigKey.duration("slaveTimeout", TimeUnit.MILLISECONDS)
                     .defaultsTo(2_500)
                     .range(1, 3_600_000)
+                    .reloadable()
                     .means(
                             "SYNC_MASTER: how long a producer waits for slaves; clients give up after"
                                     + " 3 seconds")

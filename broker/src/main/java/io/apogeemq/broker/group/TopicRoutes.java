@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Looks up topic routes of the whole cluster. */
 @FunctionalInterface
@@ -19,8 +20,8 @@ public interface TopicRoutes {
     CompletableFuture<Optional<TopicRouteData>> find(String topic);
 
     /** Uses the first name server that responds. */
-    static TopicRoutes ofNameServers(List<String> addresses, Caller client) {
-        return topic -> ask(List.copyOf(addresses), 0, client, topic);
+    static TopicRoutes ofNameServers(Supplier<List<String>> addresses, Caller client) {
+        return topic -> ask(addresses.get(), 0, client, topic);
     }
 
     private static CompletableFuture<Optional<TopicRouteData>> ask(

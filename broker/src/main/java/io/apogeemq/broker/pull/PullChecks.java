@@ -30,7 +30,7 @@ final class PullChecks {
     record Admitted(EntryFilter filter, int topicSysFlag, int groupSysFlag) {}
 
     private final BrokerIdentity identity;
-    private final PullConfig config;
+    private volatile PullConfig config; // written by: admin
     private final LiveConfig live;
     private final TopicConfigs topics;
     private final GroupConfigs groups;
@@ -206,5 +206,10 @@ final class PullChecks {
         return subscription.classFilterMode()
                 ? EntryFilter.ALL
                 : filters.filter(subscription.expressionType(), subscription.subString());
+    }
+
+    /** Takes settings that have changed at run time. */
+    void change(PullConfig changed) {
+        config = changed;
     }
 }

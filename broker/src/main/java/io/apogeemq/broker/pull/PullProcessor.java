@@ -48,7 +48,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     private static final long PUT_OFF_MILLIS = 100;
     private static final int PAGE_BYTES = 4096;
 
-    private final PullConfig config;
+    private volatile PullConfig config; // written by: admin
     private final MessageStore store;
     private final ConsumerOffsets offsets;
     private final LogTruncation truncation;
@@ -362,5 +362,11 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     public void abandon(Pull pull) {
         // Not sent, but completes the request.
         pull.reply().fail(ResponseCode.PULL_NOT_FOUND, "the connection is closed");
+    }
+
+    /** Takes settings that have changed at run time. */
+    public void change(PullConfig changed) {
+        config = changed;
+        checks.change(changed);
     }
 }

@@ -74,6 +74,7 @@ final class NamesrvLink {
     private volatile String trouble = ""; // any thread reads
     private Duration nextRetry;
     private Future<?> timer;
+    private Future<?> heartbeats;
     private volatile boolean registered; // written by: scheduler
     private volatile boolean stopped;
 
@@ -106,14 +107,20 @@ final class NamesrvLink {
     }
 
     void start() {
+        if (heartbeats != null) {
+            return;
+        }
         registerFully();
         long nanos = HEARTBEAT.toNanos();
-        scheduler.scheduleWithFixedDelay(this::heartbeat, nanos, nanos, TimeUnit.NANOSECONDS);
+        heartbeats =
+                scheduler.scheduleWithFixedDelay(
+                        this::heartbeat, nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
     /** One-way: name servers of 4.x never answer it, and a timeout would close the connection. */
     private void heartbeat() {
         if (stopped) {
+            heartbeats.cancel(false);
             return;
         }
         int none = BrokerHeartbeatRequestHeader.NO_VALUE;

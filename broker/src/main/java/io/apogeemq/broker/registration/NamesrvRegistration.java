@@ -36,12 +36,16 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
     private static final Duration UNREGISTER_TIMEOUT = Duration.ofMillis(500);
     private static final Duration REGISTER_TIMEOUT = Duration.ofSeconds(3); // mqadmin waits for 5
 
-    private final BrokerIdentity identity;
     private final TopicConfigs topics;
     private final ScheduledExecutorService scheduler;
     private final Caller client;
     private final Clock clock;
-    private final List<NamesrvLink> links = new ArrayList<>();
+    private final RegistrationBody body;
+
+    // written by: admin, one change at a time
+    private volatile BrokerIdentity identity;
+    private volatile RegistrationConfig config;
+    private volatile List<NamesrvLink> links;
 
     /**
      * @param scheduler a single thread; tasks on it are short
@@ -58,10 +62,15 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
         this.scheduler = scheduler;
         this.client = machine.client(new LostConnections());
         this.clock = machine.clock();
-        RegistrationBody body = new RegistrationBody(identity.brokerName(), topics, live);
-        for (String nameServer : config.nameServers()) {
-            links.add(new NamesrvLink(nameServer, identity, config, body, client, scheduler));
-        }
+        this.body = new RegistrationBody(identity.brokerName(), topics, live);
+        this.config = config;
+        this.links = newLinks();
+    }
+
+    private List<NamesrvLink> newLinks() {
+        return config.nameServers().stream()
+                .map(address -> new NamesrvLink(address, identity, config, body, client, scheduler))
+                .toList();
     }
 
     /** Registers again soon after a lost connection, since the name server may be restarting. */
@@ -79,6 +88,32 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
     public void start() {
         topics.addListener(this);
         onScheduler(() -> links.forEach(NamesrvLink::start));
+    }
+
+    /**
+     * Registers anew if addresses or intervals have changed, and waits for that like {@link
+     * #awaitRegistered}. A name server that is left drops the broker when heartbeats stay away: it
+     * is not told, since it may be on the new list under another name.
+     */
+    public void change(BrokerIdentity advertised, RegistrationConfig changed) {
+        if (advertised.equals(identity) && changed.equals(config)) {
+            return;
+        }
+        if (advertised.equals(identity)) {
+            links.forEach(NamesrvLink::stop);
+        } else {
+            leave(); // or the old address would hold the broker's id
+        }
+        identity = advertised;
+        config = changed;
+        links = newLinks();
+        onScheduler(() -> links.forEach(NamesrvLink::start));
+        awaitRegistered();
+    }
+
+    /** The addresses of the name servers. Any thread. */
+    public List<String> nameServers() {
+        return config.nameServers();
     }
 
     /** Waits like {@link #changesRegistered}. */
@@ -136,6 +171,11 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
     /** Unregisters the broker at all name servers that respond quickly. */
     @Override
     public void close() {
+        leave();
+        client.close();
+    }
+
+    private void leave() {
         List<CompletableFuture<Void>> left = new ArrayList<>();
         for (NamesrvLink link : links) {
             link.stop();
@@ -144,7 +184,6 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
         clock.awaitEnd(
                 CompletableFuture.allOf(left.toArray(CompletableFuture[]::new)),
                 UNREGISTER_TIMEOUT);
-        client.close();
     }
 
     private CompletableFuture<Void> unregister(String nameServer) {

@@ -27,15 +27,21 @@ public final class GroupMembers {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final long MASTER_ID = 0;
 
-    private final BrokerIdentity identity;
-    private final List<String> nameServers;
     private final BrokerCalls calls;
+    private volatile BrokerIdentity identity; // written by: admin
+    private volatile List<String> nameServers; // written by: admin
 
     public GroupMembers(
             BrokerIdentity identity, List<String> nameServers, Caller client, Clock clock) {
         this.identity = identity;
         this.nameServers = List.copyOf(nameServers);
         this.calls = new BrokerCalls(client, TIMEOUT, clock);
+    }
+
+    /** Takes addresses that have changed at run time. */
+    public void change(BrokerIdentity advertised, List<String> addresses) {
+        identity = advertised;
+        nameServers = List.copyOf(addresses);
     }
 
     /**

@@ -45,7 +45,7 @@ final class InSyncSet implements Replicas, Slaves {
     /** The id of RocketMQ's slaves, which don't tell it. */
     static final long UNKNOWN_ID = -1;
 
-    private final ReplicationConfig config;
+    private volatile ReplicationConfig config; // written by: admin
     private final Leadership leadership;
     private final MessageStore store;
     private final Predicate<String> hasEnded;
@@ -441,5 +441,10 @@ final class InSyncSet implements Replicas, Slaves {
                 : config.mayDegrade()
                         ? "degraded: no slave is in sync, messages are acknowledged without one"
                         : "synchronous, but no slave is in sync: producers get SLAVE_NOT_AVAILABLE";
+    }
+
+    /** Takes settings that have changed at run time. */
+    void change(ReplicationConfig changed) {
+        config = changed;
     }
 }

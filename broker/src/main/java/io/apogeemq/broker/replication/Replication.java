@@ -91,6 +91,11 @@ public final class Replication implements AutoCloseable {
                                                 e));
     }
 
+    /** Takes settings that have changed at run time, in the same role. */
+    public void change(ReplicationConfig config) {
+        inSync.change(config);
+    }
+
     /** Whether a replica is in sync. */
     public boolean hasReplicas() {
         return inSync.size() > 0;

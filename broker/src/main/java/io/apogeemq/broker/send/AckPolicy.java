@@ -47,7 +47,7 @@ public final class AckPolicy {
     }
 
     private final boolean waitsForFlush;
-    private final long timeoutNanos;
+    private volatile long timeoutNanos; // written by: admin
     private final OffsetWatermark confirmed;
     private final Replicas replicas;
     private final ScheduledExecutorService timer;
@@ -99,6 +99,11 @@ public final class AckPolicy {
                 : answers.unsure(
                         ResponseCode.SLAVE_NOT_AVAILABLE,
                         "the message is stored, but no slave is in sync: 'mqadmin haStatus' shows them");
+    }
+
+    /** Takes another timeout. After a reduction, answers expire no sooner than those before them. */
+    public void change(SendConfig config) {
+        timeoutNanos = config.ackTimeout().toNanos();
     }
 
     private void setTimer(long delayNanos) {

@@ -53,7 +53,7 @@ public final class SendProcessor implements RequestProcessor {
     private static final long NOW = 0;
     private static final int MOST_TIMERS_IN_A_SECOND = 1_000_000;
 
-    private final SendConfig config;
+    private volatile SendConfig config; // written by: admin
     private final MessageStore store;
     private final TopicConfigs topics;
     private final AutoCreate autoCreate;
@@ -105,8 +105,8 @@ public final class SendProcessor implements RequestProcessor {
         this.checks = new MessageChecks(identity, live);
         this.ackPolicy = ackPolicy;
         this.replicas = replicas;
-        this.replies = new SendReply(config, ip.getAddress(), identity.port());
-        this.storeHost = HostAddress.of(ip.getAddress(), identity.port());
+        this.replies = new SendReply(config, ip.getAddress(), identity.advertisedPort());
+        this.storeHost = HostAddress.of(ip.getAddress(), identity.advertisedPort());
         PropertyNames names = new PropertyNames();
         DeliveryTime deliveryTime = new DeliveryTime(clock);
         this.plainMessages = new PlainMessages(names, deliveryTime);
@@ -397,5 +397,10 @@ public final class SendProcessor implements RequestProcessor {
         }
         autoCreate.requireRoom(topic);
         return TopicConfig.of(topic, 1, 1, QueuePermission.READ_WRITE);
+    }
+
+    /** Takes settings that have changed at run time. */
+    public void change(SendConfig changed) {
+        config = changed;
     }
 }

@@ -408,6 +408,20 @@ class AdminRequestsTest {
         assertEquals(ResponseCode.SUCCESS, taken.code(), taken.remark());
     }
 
+    @Test
+    void changesTheLimitsOfSendsAndPullsAtOnce() {
+        sendAndWait("T", 3);
+        byte[] large = new byte[2 * BrokerFixture.MAX_MESSAGE_BYTES];
+
+        assertEquals(0, configure("maxMessageSize=2m\nmaxTransferCountOnMessageInMemory=2").code());
+        assertEquals(0, broker.send("T", 0, "", large).code());
+        assertEquals(2, broker.pull("T", 0, 0).messages().size());
+
+        assertEquals(0, configure("maxMessageSize=1k").code());
+        assertEquals(ResponseCode.MESSAGE_ILLEGAL, broker.send("T", 0, "", new byte[2000]).code());
+        assertArrayEquals(large, broker.pullStored("T", 0, 3).messages().get(0).body());
+    }
+
     private Answer configure(String lines) {
         return broker.call(
                 RemotingCommand.request(

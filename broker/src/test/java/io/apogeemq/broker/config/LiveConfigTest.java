@@ -10,6 +10,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.common.config.ConfigResolver;
+import io.apogeemq.common.error.MqException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Changes of settings at run time. */
 class LiveConfigTest {
@@ -67,7 +70,9 @@ class LiveConfigTest {
 
         for (int i = 0; i < 2; i++) {
             assertEquals(
-                    List.of("autoCreateTopicEnable"),
+                    List.of(
+                            "only until the next start, because the command line or the environment"
+                                    + " also sets: autoCreateTopicEnable"),
                     live.update(Map.of("autoCreateTopicEnable", "false", "brokerPermission", "4")));
         }
         assertFalse(live.autoCreateTopics());
@@ -102,5 +107,80 @@ class LiveConfigTest {
                             () -> assertThrows(ConfigException.class, () -> live.update(changes)));
             assertTrue(e.getMessage().length() < 100_000, "echoes what was sent");
         }
+    }
+
+    @Test
+    void savesWhatNeedsARestartAndSaysSo() {
+        LiveConfig live = started();
+
+        List<String> warnings =
+                live.update(Map.of("flushDiskType", "SYNC_FLUSH", "brokerPermission", "4"));
+
+        assertEquals(List.of("takes effect after a restart: [flushDiskType]"), warnings);
+        assertEquals(4, live.brokerPermission());
+        assertEquals("ASYNC_FLUSH", live.values().text(BrokerConfigKeys.FLUSH_DISK_TYPE));
+        assertEquals("SYNC_FLUSH", started().values().text(BrokerConfigKeys.FLUSH_DISK_TYPE));
+    }
+
+    @Test
+    void anElectedBrokerKeepsTheAddressThatItsControllerKnows() {
+        LiveConfig live = started("enableControllerMode=true", "controllerAddr=127.0.0.1:9878");
+
+        assertEquals(
+                List.of("takes effect after a restart: [listenPort]"),
+                live.update(Map.of("listenPort", "20911")));
+    }
+
+    @Test
+    void appliesWhatCannotBeSavedButRefusesWhatWouldBeDropped() throws IOException {
+        Files.writeString(file, "brokerName=a\n");
+        Files.createDirectories(directory.resolve("broker.conf.bak/stops-even-root"));
+        LiveConfig live = started();
+
+        String warning = live.update(Map.of("brokerPermission", "4")).get(0);
+        assertThrows(
+                MqException.class,
+                () -> live.update(Map.of("flushDiskType", "SYNC_FLUSH", "brokerPermission", "2")));
+
+        assertTrue(warning.contains("not saved"), warning);
+        assertEquals(4, live.brokerPermission());
+        assertEquals("brokerName=a\n", Files.readString(file));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "storePathRootDir,/other",
+        "storePathCommitLog,/other",
+        "mapedFileSizeCommitLog,64m",
+        "mappedFileSizeTimerLog,1m",
+        "maxMessageSize,10m",
+        "aclEnable,true",
+        "enableControllerMode,true",
+        "listenPort,1",
+        "brokerIP1,[::x]"
+    })
+    void refusesPathsAndWhatWouldStopTheNextStart(String key, String value) {
+        LiveConfig live = started("mappedFileSizeCommitLog=8m");
+
+        assertThrows(ConfigException.class, () -> live.update(Map.of(key, value)));
+
+        assertFalse(Files.exists(file));
+    }
+
+    @Test
+    void checksAChangeTogetherWithThoseThatWaitForTheRestart() {
+        LiveConfig live = started();
+
+        live.update(Map.of("controllerAddr", "127.0.0.1:9878"));
+        live.update(Map.of("enableControllerMode", "true"));
+
+        assertThrows(ConfigException.class, () -> live.update(Map.of("controllerAddr", "")));
+    }
+
+    @Test
+    void saysThatAKeyHasNoEffect() {
+        assertEquals(
+                List.of("without effect here: [sendMessageThreadPoolNums]"),
+                started().update(Map.of("sendMessageThreadPoolNums", "4")));
     }
 }

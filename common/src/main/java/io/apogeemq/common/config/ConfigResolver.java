@@ -1,6 +1,7 @@
 package io.apogeemq.common.config;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,6 +24,7 @@ public final class ConfigResolver {
     private record Given(String key, String value, String source) {}
 
     private final ConfigSchema schema;
+    private final List<Given> fallbacks = new ArrayList<>();
     private final List<Given> fromFile = new ArrayList<>();
     private final List<Given> fromEnvironment = new ArrayList<>();
     private final List<Given> fromWords = new ArrayList<>();
@@ -90,6 +92,12 @@ public final class ConfigResolver {
         return this;
     }
 
+    /** Like {@link #option}, for one that every other source overrides. */
+    public ConfigResolver fallback(String option, ConfigKey key, String value) {
+        fallbacks.add(new Given(key.name(), value, ConfigSetting.OPTION + option));
+        return this;
+    }
+
     /**
      * @throws ConfigException with all problems of all sources, including overridden values
      */
@@ -103,7 +111,8 @@ public final class ConfigResolver {
             }
         }
         Notices notices = new Notices();
-        for (List<Given> layer : List.of(fromFile, fromEnvironment, fromWords, fromOptions)) {
+        for (List<Given> layer :
+                List.of(fallbacks, fromFile, fromEnvironment, fromWords, fromOptions)) {
             for (Given given : layer) {
                 accept(given, settings, notices);
             }
@@ -111,7 +120,12 @@ public final class ConfigResolver {
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);
         }
-        return new ConfigValues(settings, notices.text());
+        Set<String> overriding = new HashSet<>();
+        for (List<Given> layer : List.of(fromEnvironment, fromWords, fromOptions)) {
+            layer.forEach(
+                    given -> schema.key(given.key).map(ConfigKey::name).ifPresent(overriding::add));
+        }
+        return new ConfigValues(settings, notices.text(), overriding);
     }
 
     /** See {@link ConfigSchema#update}. */

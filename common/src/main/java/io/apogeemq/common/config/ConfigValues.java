@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The settings in effect: a valid value and its source for every key of a schema.
@@ -17,10 +18,13 @@ import java.util.Optional;
 public final class ConfigValues {
     private final Map<String, ConfigSetting> settings;
     private final Optional<String> notice;
+    private final Set<String> overriding; // names of keys
 
-    ConfigValues(Map<String, ConfigSetting> settings, Optional<String> notice) {
+    ConfigValues(
+            Map<String, ConfigSetting> settings, Optional<String> notice, Set<String> overriding) {
         this.settings = settings;
         this.notice = notice;
+        this.overriding = overriding;
     }
 
     public String text(ConfigKey key) {
@@ -89,10 +93,25 @@ public final class ConfigValues {
         return notice().stream().toList();
     }
 
+    /** A problem with the value of a key; the text says what to do. */
+    public ConfigProblem problem(ConfigKey key, String text) {
+        ConfigSetting setting = setting(key);
+        return new ConfigProblem(
+                key.name(),
+                setting.text(),
+                setting.source(),
+                "is '" + setting.shownText() + "'; " + text);
+    }
+
+    /** Whether the command line or the environment set the key at the start. */
+    boolean overridesFile(String name) {
+        return overriding.contains(name);
+    }
+
     ConfigValues with(Map<String, ConfigSetting> changed) {
         Map<String, ConfigSetting> merged = new LinkedHashMap<>(settings);
         merged.putAll(changed);
-        return new ConfigValues(merged, notice);
+        return new ConfigValues(merged, notice, overriding);
     }
 
     private String text(ConfigKey key, ConfigType type) {

@@ -84,6 +84,8 @@ public final class CommitLog implements FilePreallocator.Progress {
     private long appendedMessages; // guarded by appendLock
     private long appendedBytes; // guarded by appendLock
     private long rollOvers; // guarded by appendLock
+    private volatile int maxMessageBytes;
+    private volatile int maxBatchBytes;
     private final LongAdder refused = new LongAdder();
     private final LongAdder allocationWaits = new LongAdder();
 
@@ -103,6 +105,8 @@ public final class CommitLog implements FilePreallocator.Progress {
             Clock clock,
             Loops loops) {
         this.config = config;
+        this.maxMessageBytes = config.maxMessageBytes();
+        this.maxBatchBytes = config.maxBatchBytes();
         this.files = files;
         this.writtenOffset = writtenOffset;
         this.appendedOffset = writtenOffset;
@@ -134,6 +138,16 @@ public final class CommitLog implements FilePreallocator.Progress {
 
     // ---- append
 
+    /** Changes the limits of {@link CommitLogConfig}. Any thread. */
+    public void limitSizes(int messageBytes, int batchBytes) {
+        if (messageBytes <= 0 || batchBytes < messageBytes || batchBytes > largestRecordBytes) {
+            throw new IllegalArgumentException(
+                    "a log file can't hold a message of '" + messageBytes + "' bytes");
+        }
+        maxMessageBytes = messageBytes;
+        maxBatchBytes = batchBytes;
+    }
+
     /**
      * Appends one message. Hot path: no allocation, one copy under one lock, no system call except
      * the clock. The message is visible and may be acknowledged after {@link #publish}.
@@ -143,18 +157,18 @@ public final class CommitLog implements FilePreallocator.Progress {
         QueueOffsets.OfTopic topic = queueOffsets.topic(request.topic());
         RefusalReason bad = check(topic.utf8().length, request.queueId());
         boolean isCopy = request.preparedTransactionOffset() != 0; // the limit may be lower by now
-        if (bad == null && bodyLength > config.maxMessageBytes() && !isCopy) {
+        if (bad == null && bodyLength > maxMessageBytes && !isCopy) {
             bad = RefusalReason.MESSAGE_TOO_LARGE;
         }
         if (bad != null) {
-            refuse(receipt, bad, Refusals.text(bad, request, config.maxMessageBytes()));
+            refuse(receipt, bad, Refusals.text(bad, request, maxMessageBytes));
             return;
         }
         Appender appender = appenders.get();
         RecordWriter writer = appender.record();
         if (!writer.compose(request, topic.utf8())) {
             bad = RefusalReason.PROPERTIES_TOO_LARGE;
-            refuse(receipt, bad, Refusals.text(bad, request, config.maxMessageBytes()));
+            refuse(receipt, bad, Refusals.text(bad, request, maxMessageBytes));
             return;
         }
         int recordBytes = writer.recordBytes();
@@ -205,7 +219,7 @@ public final class CommitLog implements FilePreallocator.Progress {
         }
         Appender appender = appenders.get();
         BatchWriter writer = appender.batch();
-        int maxBytes = Math.min(largestRecordBytes, config.maxBatchBytes());
+        int maxBytes = Math.min(largestRecordBytes, maxBatchBytes);
         if (!writer.compose(request, topic.utf8(), maxBytes)) {
             return refuseBatch(writer.problem(), writer.problemText());
         }
