@@ -14,6 +14,9 @@ import java.util.Locale;
  */
 public final class ReservedFiles extends ForwardingFiles {
 
+    /** A full file system may still report free blocks, which it keeps for its metadata. */
+    private static final long SLACK_BYTES = 1 << 20;
+
     private final DiskSpaceGuard guard;
 
     public ReservedFiles(StoreFiles files, DiskSpaceGuard guard) {
@@ -29,15 +32,29 @@ public final class ReservedFiles extends ForwardingFiles {
                 super.writeForced(path, content);
                 return;
             } catch (IOException e) {
-                if (!isForLackOfSpace(e) || !guard.giveUpReserve(timesGivenUp, e)) {
+                if (!isForLackOfSpace(e, path, content.length)
+                        || !guard.giveUpReserve(timesGivenUp, e)) {
                     throw e;
                 }
             }
         }
     }
 
-    /** By the messages of Linux, macOS, disk quotas and Windows. */
-    private static boolean isForLackOfSpace(IOException e) {
+    /** Java gives no error number, and the text may be translated, so this asks the disk. */
+    private boolean isForLackOfSpace(IOException e, Path path, int bytes) {
+        try {
+            // The guard comes last: the free space may be the reserve, just released by another
+            // thread.
+            return saysNoSpace(e)
+                    || usableBytes(path.getParent()) < bytes + SLACK_BYTES
+                    || guard.isRefusing();
+        } catch (IOException unknown) {
+            return false; // a disk that can't tell its space has another fault
+        }
+    }
+
+    /** Free space shows neither quotas nor inodes. The start scripts keep these texts in English. */
+    private static boolean saysNoSpace(IOException e) {
         String text = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
         return text.contains("no space left")
                 || text.contains("quota exceeded")

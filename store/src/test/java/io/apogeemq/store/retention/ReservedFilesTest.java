@@ -37,6 +37,8 @@ class ReservedFilesTest {
     private DiskSpaceGuard guard;
     private ReservedFiles files;
     private Path small;
+    private String failure = "No space left on device";
+    private long usableBytes = 1L << 30;
 
     @BeforeEach
     void reserve() throws IOException {
@@ -46,11 +48,16 @@ class ReservedFilesTest {
                 new ReservedFiles(
                         new ForwardingFiles(StoreFiles.onDisk()) {
                             @Override
+                            public long usableBytes(Path path) {
+                                return usableBytes;
+                            }
+
+                            @Override
                             public void writeForced(Path path, byte[] content) throws IOException {
                                 Runnable event = meanwhile.poll();
                                 if (event != null) {
                                     event.run();
-                                    throw new IOException("No space left on device");
+                                    throw new IOException(failure);
                                 }
                                 super.writeForced(path, content);
                             }
@@ -77,11 +84,35 @@ class ReservedFilesTest {
 
     @Test
     void writesAgainWhenAnotherOneGaveTheReserveUpMeanwhile() throws IOException {
+        failure = "设备上没有空间";
         meanwhile.add(() -> assertTrue(guard.giveUpReserve(guard.timesGivenUp(), full())));
 
         files.writeForced(small, CONTENT);
 
         assertArrayEquals(CONTENT, Files.readAllBytes(small));
+    }
+
+    @Test
+    void recognisesAFullDiskInAnyLanguage() throws IOException {
+        failure = "设备上没有空间";
+        usableBytes = 0;
+        meanwhile.add(() -> {});
+
+        files.writeForced(small, CONTENT);
+
+        assertArrayEquals(CONTENT, Files.readAllBytes(small));
+        assertFalse(Files.exists(layout.reserveFile()));
+    }
+
+    @Test
+    void keepsTheReserveWhenADiskWithSpaceFails() {
+        failure = "输入/输出错误";
+        meanwhile.add(() -> {});
+
+        assertThrows(IOException.class, () -> files.writeForced(small, CONTENT));
+
+        assertTrue(Files.exists(layout.reserveFile()));
+        assertTrue(gate.isOpen());
     }
 
     @Test
