@@ -66,6 +66,9 @@ final class DiskDurableFiles implements DurableFiles {
 
     @Override
     public void forceDirectory(Path directory) throws IOException {
+        if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            return; // Java can't open a directory on Windows
+        }
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

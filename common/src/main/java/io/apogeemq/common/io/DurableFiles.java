@@ -44,6 +44,6 @@ public interface DurableFiles {
     /** Creates a directory and its parents durably. */
     void createDirectories(Path directory) throws IOException;
 
-    /** Fsyncs a directory, which makes creations, renames and deletions in it durable. */
+    /** Fsyncs a directory, which makes creations, renames and deletions in it durable. Not on Windows. */
     void forceDirectory(Path directory) throws IOException;
 }
