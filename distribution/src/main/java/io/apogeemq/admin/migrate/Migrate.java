@@ -43,6 +43,10 @@ public final class Migrate {
                                         "timeout",
                                         "seconds to wait for each check, and for you; default: "
                                                 + DEFAULT_TIMEOUT_SECONDS))
+                        .addOption(
+                                OptionTexts.value(
+                                        "accept",
+                                        "settings that may differ between the brokers, key,key"))
                         .addOptionGroup(mode),
                 List.of(
                         "-f 192.0.2.1:10911 -t 192.0.2.2:10911 --dryRun",
@@ -63,6 +67,7 @@ public final class Migrate {
                         from,
                         to,
                         arguments.text("role").map(Migrate::role),
+                        new SettingsCheck(arguments.text("accept").orElse("")),
                         new Progress(call, Duration.ofSeconds(seconds)));
         if (arguments.has("dryRun")) {
             migration.dryRun();

@@ -45,14 +45,21 @@ final class Migration {
     private final Member from;
     private final Member to;
     private final Optional<BrokerRole> givenRole;
+    private final SettingsCheck settings;
     private final Progress progress;
     private final Comparison comparison;
 
     /** @param givenRole of the broker that is the master afterwards */
-    Migration(Member from, Member to, Optional<BrokerRole> givenRole, Progress progress) {
+    Migration(
+            Member from,
+            Member to,
+            Optional<BrokerRole> givenRole,
+            SettingsCheck settings,
+            Progress progress) {
         this.from = from;
         this.to = to;
         this.givenRole = givenRole;
+        this.settings = settings;
         this.progress = progress;
         this.comparison = new Comparison(from, to, progress);
     }
@@ -124,6 +131,7 @@ final class Migration {
         }
         requireSame("mappedFileSizeCommitLog", from.logFileBytes() == to.logFileBytes(), master);
         requireSame("messageDelayLevel", from.delayLevels().equals(to.delayLevels()), master);
+        settings.run(master, slave, progress);
         requireTimersDeliverable();
         require(
                 !from.isApache()

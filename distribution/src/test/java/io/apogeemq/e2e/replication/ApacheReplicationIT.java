@@ -1,6 +1,7 @@
 package io.apogeemq.e2e.replication;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apogeemq.admin.CommandLineRun;
@@ -41,6 +42,9 @@ class ApacheReplicationIT {
             live.awaitAll();
 
             BrokerServer ours = group.startSlave("ours", 1);
+            String refusal =
+                    group.migrate(apache.address(), ours.address(), line -> {}, "--dryRun").err();
+            assertTrue(refusal.strip().endsWith("--accept maxMessageSize"), refusal);
             assertDone(
                     group.migrate(
                             apache.address(),
@@ -50,6 +54,8 @@ class ApacheReplicationIT {
                                     apache.stop();
                                 }
                             },
+                            "--accept",
+                            "maxMessageSize",
                             "--role",
                             "SYNC_MASTER"));
             live.awaitAll();
@@ -74,7 +80,9 @@ class ApacheReplicationIT {
                                     apache.setRole("SYNC_MASTER", 0);
                                     apache.start();
                                 }
-                            }));
+                            },
+                            "--accept",
+                            "maxMessageSize"));
             live.awaitAll();
             assertGoesOn(traffic, sent);
             assertEquals(sent.stream().sorted().toList(), traffic.consume(sent.size()));

@@ -111,6 +111,35 @@ class RoleChangeTest {
     }
 
     @Test
+    void aMigrationStopsAtDifferentSettingsUntilEachIsAccepted() throws Exception {
+        set(a, "fileReservedTime", "720");
+        b =
+                group.startSlave(
+                        "c",
+                        2,
+                        "flushDiskType=SYNC_FLUSH",
+                        "maxMessageSize=90000",
+                        "timerMaxDelaySec=3d");
+
+        CommandLineRun refused = migrate("--timeout", "5");
+
+        assertFails("--accept flushDiskType,fileReservedTime,maxMessageSize", refused);
+        assertTrue(
+                refused.out().contains("fileReservedTime is 720 on the master, 72 on the slave"),
+                refused.out());
+        assertEquals(3, refused.outLines().stream().filter(it -> it.contains("differs:")).count());
+        assertServesAll();
+        assertFails(
+                "master's maxMessageSize=100000,",
+                migrate("--dryRun", "--accept", "flushDiskType,fileReservedTime"));
+        assertEquals(2, migrate("--dryRun", "--accept", "flushDisk").exitCode());
+        set(b, "fileReservedTime", "30d");
+        CommandLineRun accepted = migrate("--dryRun", "--accept", "flushDiskType, maxMessageSize");
+        assertEquals(0, accepted.exitCode(), accepted.err());
+        assertTrue(accepted.out().contains("accepted: flushDiskType"), accepted.out());
+    }
+
+    @Test
     void aDryRunNamesWhatIsWrong() {
         b = group.startSlave("levels", 2, "messageDelayLevel=1s 2s");
         assertFails("with the master's messageDelayLevel=1s 5s", migrate("--dryRun"));

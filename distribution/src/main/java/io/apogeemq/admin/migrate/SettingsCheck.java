@@ -1,0 +1,127 @@
+package io.apogeemq.admin.migrate;
+
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.common.config.ConfigKey;
+import io.apogeemq.common.config.ConfigValues;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Stops a migration that would change what the broker keeps, acknowledges or allows, unless the
+ * operator accepts each difference by name. Immutable.
+ */
+final class SettingsCheck {
+    /** Compared if both brokers have them. */
+    private static final List<String> SETTINGS =
+            List.of(
+                    // durability
+                    "flushDiskType",
+                    "flushIntervalCommitLog",
+                    "inSyncReplicas",
+                    "minInSyncReplicas",
+                    "enableAutoInSyncReplicas",
+                    // retention
+                    "fileReservedTime",
+                    "deleteWhen",
+                    "diskMaxUsedSpaceRatio",
+                    "diskSpaceCleanForciblyRatio",
+                    "diskSpaceWarningLevelRatio",
+                    "cleanFileForciblyEnable",
+                    // what clients may do
+                    "maxMessageSize",
+                    "brokerPermission",
+                    "autoCreateTopicEnable",
+                    "autoCreateSubscriptionGroup",
+                    "defaultTopicQueueNums",
+                    "timerMaxDelaySec",
+                    "transactionTimeOut",
+                    "transactionCheckInterval",
+                    "transactionCheckMax",
+                    "rejectTransactionMessage",
+                    "messageIndexEnable",
+                    "traceTopicEnable",
+                    "msgTraceTopicName");
+
+    /** Off on a broker that does not have them. */
+    private static final List<String> FEATURES =
+            List.of(
+                    "aclEnable",
+                    "authenticationEnabled",
+                    "authorizationEnabled",
+                    "enableLmq",
+                    "enableMultiDispatch");
+
+    private static final List<String> KEYS =
+            Stream.concat(SETTINGS.stream(), FEATURES.stream()).toList();
+
+    private final List<String> accepted;
+
+    /** @param acceptedKeys separated by commas */
+    SettingsCheck(String acceptedKeys) {
+        accepted =
+                Arrays.stream(acceptedKeys.split(","))
+                        .map(String::strip)
+                        .filter(key -> !key.isEmpty())
+                        .toList();
+        for (String key : accepted) {
+            if (!KEYS.contains(key)) {
+                throw new UsageProblem(
+                        "--accept '" + key + "' must be one of " + String.join(", ", KEYS));
+            }
+        }
+    }
+
+    /** Lists all differences, and fails if one is not accepted. */
+    void run(Map<String, String> master, Map<String, String> slave, Progress progress) {
+        Map<String, String> differing = new LinkedHashMap<>();
+        for (String key : KEYS) {
+            String absent = FEATURES.contains(key) ? "false" : null;
+            String before = master.getOrDefault(key, absent);
+            String after = slave.getOrDefault(key, absent);
+            if (before != null && after != null && !value(key, before).equals(value(key, after))) {
+                differing.put(key, before);
+                String verdict = accepted.contains(key) ? "accepted" : "differs";
+                progress.say(
+                        "  %s: %s is %s on the master, %s on the slave"
+                                .formatted(verdict, key, before, after));
+            }
+        }
+        String missing =
+                differing.keySet().stream()
+                        .filter(key -> !accepted.contains(key))
+                        .map(key -> key + '=' + differing.get(key))
+                        .collect(Collectors.joining(" "));
+        if (!missing.isEmpty()) {
+            throw new CommandFailed(
+                    "settings would change; start the slave with the master's "
+                            + missing
+                            + ", or keep its own with --accept "
+                            + String.join(",", differing.keySet()));
+        }
+        progress.say("  ok: settings");
+    }
+
+    /** Makes 4m equal to 4194304. What our broker would refuse is compared as text. */
+    private static Object value(String name, String text) {
+        ConfigKey key = BrokerConfigKeys.SCHEMA.key(name).orElse(null);
+        if (key == null || !key.hasEffect() || key.problemWith(text).isPresent()) {
+            return text;
+        }
+        ConfigValues values =
+                BrokerConfigKeys.SCHEMA.resolver().words(List.of(name + '=' + text)).resolve();
+        return switch (key.type()) {
+            case BYTES -> values.bytes(key);
+            case DURATION -> values.duration(key);
+            case INT -> values.intOf(key);
+            case BOOL, ENUM -> text.toLowerCase(Locale.ROOT);
+            default -> text;
+        };
+    }
+}
