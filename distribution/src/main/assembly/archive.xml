@@ -15,6 +15,7 @@
             <fileMode>0755</fileMode>
             <excludes>
                 <exclude>run-tests</exclude>
+                <exclude>check-scripts</exclude>
                 <exclude>check-tools</exclude>
                 <exclude>compare-with-apache</exclude>
                 <exclude>compare-with-kafka</exclude>
