@@ -6,6 +6,8 @@ java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 ns_port=29876
 port=30911
 running=
+export LC_NUMERIC=C    # awk and sort read and write decimal points
+unset APOGEE_STATE_DIR # the scripts look for data in $install
 
 stop_all() {
     for pid in $running; do kill "$pid" 2>/dev/null || true; done

@@ -1,6 +1,6 @@
 # Sourced by the start scripts in this directory. POSIX sh.
-# Sets APOGEE_HOME (the installation: lib/, conf/, data/, logs/) and JAVA (the command), and defines
-# run_java. Uses JAVA_HOME, JAVA_OPT (first) and JAVA_OPT_EXT (last, so it takes precedence).
+# Sets APOGEE_HOME (the installation: lib/, conf/), state_dir (data/, logs/) and JAVA (the command), and
+# defines run_java. Uses APOGEE_STATE_DIR, JAVA_HOME, JAVA_OPT and JAVA_OPT_EXT (last, so it takes precedence).
 
 # Directory of the called script, with symbolic links resolved.
 script_dir() {
@@ -32,6 +32,21 @@ if [ -z "${APOGEE_HOME:-}" ]; then
 fi
 [ -d "$APOGEE_HOME/lib" ] || fail "no lib/ in '$APOGEE_HOME': build it first with 'mvn package', or set APOGEE_HOME to an unpacked archive"
 APOGEE_HOME=$(cd "$APOGEE_HOME" && pwd -P) # canonical path, by which mqshutdown finds servers
+. "$BIN_DIR/jvm-options.sh"
+
+state_dir=$APOGEE_HOME
+archive_dir=$APOGEE_HOME/lib
+if [ -n "${APOGEE_STATE_DIR:-}" ]; then
+    case $APOGEE_STATE_DIR in
+        /*) ;;
+        *) APOGEE_STATE_DIR=$PWD/$APOGEE_STATE_DIR ;; # members of a cluster start in other directories
+    esac
+    state_dir=$APOGEE_STATE_DIR
+    archive_dir=$state_dir/cache
+fi
+
+# Keeps the C library's error texts in English: Java shows an exceeded disk quota only by its text.
+export LANGUAGE=C
 
 if [ -n "${JAVA_HOME:-}" ]; then
     JAVA=$JAVA_HOME/bin/java
@@ -61,17 +76,18 @@ run_java() {
     fi
     # JVM warnings go to standard error, because scripts parse standard output. The JVM ignores an outdated
     # class archive, as in a copied installation.
-    # JAVA_OPT, JAVA_OPT_EXT and native_access are lists of options, so word splitting is intended.
+    # The unquoted words are lists of options: they are split, but not expanded as file patterns.
+    set -f
     # shellcheck disable=SC2046,SC2086
     exec "$JAVA" -Xlog:disable -Xlog:all=warning,cds*=off:stderr \
-        ${JAVA_OPT:-} $(native_access) \
-        "-Xmx$heap" "-XX:MaxDirectMemorySize=$direct" \
-        -XX:+UseSerialGC -Xss512k -XX:ReservedCodeCacheSize=48m -XX:-UsePerfData \
+        $(native_access) $(heap_option "$heap") "-XX:MaxDirectMemorySize=$direct" \
+        -Xss512k -XX:ReservedCodeCacheSize=48m -XX:-UsePerfData \
         -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=30000 \
         -Dio.netty.leakDetection.level=disabled \
-        -XX:+ExitOnOutOfMemoryError -XX:+HeapDumpOnOutOfMemoryError "-XX:HeapDumpPath=$APOGEE_HOME/logs" \
+        -XX:+ExitOnOutOfMemoryError -XX:+HeapDumpOnOutOfMemoryError "-XX:HeapDumpPath=$state_dir/logs" \
+        ${JAVA_OPT:-} \
         "-Dapogeemq.home=$APOGEE_HOME" "-Dapogeemq.program=$program" \
-        ${JAVA_OPT_EXT:-} "$@"
+        ${JAVA_OPT_EXT:-} $(collector_options) "$@"
 }
 
 # Suppresses the warnings of Java 24 and newer about Netty's native transport.
@@ -98,14 +114,15 @@ find_class_archive() {
         stat -c '%Y %s %n' "$APOGEE_HOME"/lib/*.jar || stat -f '%m %z %N' "$APOGEE_HOME"/lib/*.jar # GNU, BSD
         cat "$(java_home)/release" "$APOGEE_HOME"/lib/apogeemq-*.jar
     } 2>/dev/null | cksum | cut -d ' ' -f 1)
-    archive=$APOGEE_HOME/lib/classes-$fingerprint.jsa
+    archive=$archive_dir/classes-$fingerprint.jsa
 }
 
 # Creates the archive once per installation by a short run of the quickstart, in the background and with
 # low priority. APOGEE_CLASS_ARCHIVE=off disables it.
 make_class_archive() {
     find_class_archive
-    if [ "${APOGEE_CLASS_ARCHIVE:-on}" = off ] || [ -e "$archive" ] || [ ! -w "$APOGEE_HOME/lib" ]; then
+    if [ "${APOGEE_CLASS_ARCHIVE:-on}" = off ] || [ -e "$archive" ] \
+        || ! mkdir -p "$archive_dir" 2>/dev/null || [ ! -w "$archive_dir" ]; then
         return 0
     fi
     (
@@ -114,11 +131,12 @@ make_class_archive() {
         set -C # only one of several starting servers creates it
         : >"$making" || exit 0
         set +C
+        unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS # heap, collector and agents of the server
         nice -n 10 "$JAVA" $(native_access) -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xlog:disable \
             "-XX:ArchiveClassesAtExit=$archive.part" \
             "-Dapogeemq.home=$APOGEE_HOME" -Dapogeemq.program=class-archive -Dapogeemq.logLevel=ERROR \
             -cp "$APOGEE_HOME/lib/*" io.apogeemq.server.QuickstartMain --freePorts --messages 2000 \
-            && rm -f "$APOGEE_HOME"/lib/classes-*.jsa && mv "$archive.part" "$archive"
+            && rm -f "$archive_dir"/classes-*.jsa && mv "$archive.part" "$archive"
         rm -f "$making" "$archive.part"
     ) </dev/null >/dev/null 2>&1 & # must not keep the server's output pipe open
 }

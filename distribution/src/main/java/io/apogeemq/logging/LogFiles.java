@@ -14,6 +14,7 @@ import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.util.FileSize;
+import io.apogeemq.common.io.StateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ import java.nio.file.Path;
  * <pre>
  * system property            meaning
  *  apogeemq.program          broker, namesrv, standalone: a log file of that name; else standard error
- *  apogeemq.home             the install; files go to its logs/
+ *  apogeemq.home             the install; files go to its logs/, or that of APOGEE_STATE_DIR
  *  apogeemq.logDir           another directory for the files
  *  apogeemq.logTo            "stdout": no file, for containers
  *  apogeemq.logLevel         default: INFO, for tools WARN
@@ -67,14 +68,15 @@ public final class LogFiles extends ContextAwareBase implements Configurator {
             return console(context, "System.out", PATTERN);
         }
         Path home = Path.of(System.getProperty("apogeemq.home", "."));
-        Path folder =
-                Path.of(System.getProperty("apogeemq.logDir", home.resolve("logs").toString()));
+        Path logs = StateDirectory.of(home, System.getenv()).resolve("logs");
+        Path folder = Path.of(System.getProperty("apogeemq.logDir", logs.toString()));
         if (!canWrite(folder, folder.resolve(program + ".log"))) {
             System.err.println(
                     "cannot write logs to '"
                             + folder
-                            + "', so they follow here; JAVA_OPT_EXT=-Dapogeemq.logDir=DIR names another"
-                            + " folder");
+                            + "', so they follow here; "
+                            + StateDirectory.ADVICE
+                            + ", or JAVA_OPT_EXT=-Dapogeemq.logDir=DIR for logs alone");
             return console(context, "System.err", PATTERN);
         }
         return file(context, folder, program);

@@ -83,7 +83,7 @@ public final class BrokerMain implements ServerProgram {
         }
         ConfigValues values = values(start);
         BrokerConfig config =
-                BrokerConfig.of(values, Optional.of(start.brokerFile()), start.home());
+                BrokerConfig.of(values, Optional.of(start.brokerFile()), start.stateDir());
         if (start.line().hasOption("p") || start.line().hasOption("m")) {
             return settings(
                     config,

@@ -5,8 +5,10 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.io.StateDirectory;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.store.StoreException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -60,19 +62,20 @@ public final class QuickstartMain {
               -h, --help         print this and exit
             """;
 
-    private final Path home;
+    private final Path stateDir;
     private final PrintStream out;
     private final PrintStream err;
 
-    QuickstartMain(Path home, PrintStream out, PrintStream err) {
-        this.home = home;
+    QuickstartMain(Path stateDir, PrintStream out, PrintStream err) {
+        this.stateDir = stateDir;
         this.out = out;
         this.err = err;
     }
 
     /** Runs the quickstart and ends the process. */
     public static void main(String[] args) {
-        System.exit(new QuickstartMain(ServerMain.home(), System.out, System.err).run(args));
+        Path stateDir = StateDirectory.of(ServerMain.home(), System.getenv());
+        System.exit(new QuickstartMain(stateDir, System.out, System.err).run(args));
     }
 
     /** Returns the exit code. */
@@ -94,7 +97,7 @@ public final class QuickstartMain {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return INCOMPLETE;
-        } catch (MqException | UncheckedIOException e) {
+        } catch (MqException | StoreException | UncheckedIOException e) {
             err.println(ServerMain.reason(e));
             return INCOMPLETE;
         }
@@ -125,9 +128,15 @@ public final class QuickstartMain {
     private int run(int messages, boolean isKept, boolean wantsFreePorts)
             throws InterruptedException {
         Path directory =
-                home.resolve("data")
+                stateDir.resolve("data")
                         .resolve("quickstart")
                         .resolve(Long.toString(ProcessHandle.current().pid()));
+        try {
+            Files.createDirectories(directory);
+        } catch (IOException e) {
+            err.println("cannot create '" + directory + "'; " + StateDirectory.ADVICE);
+            return INCOMPLETE;
+        }
         try (Servers servers = new Servers(directory, start(directory, wantsFreePorts))) {
             Thread hook = new Thread(servers::close, "stop");
             Runtime.getRuntime().addShutdownHook(hook);

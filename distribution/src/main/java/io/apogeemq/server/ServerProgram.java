@@ -3,6 +3,7 @@ package io.apogeemq.server;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.common.config.ConfigResolver;
+import io.apogeemq.common.io.StateDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +23,11 @@ interface ServerProgram {
      * @param parts collects the started parts, to close them
      */
     record Start(CommandLine line, Path home, Map<String, String> environment, Parts parts) {
+
+        /** The parent of {@code data/}. */
+        Path stateDir() {
+            return StateDirectory.of(home, environment);
+        }
 
         /** The configuration file of option {@code -c}. */
         Optional<Path> configFile() {

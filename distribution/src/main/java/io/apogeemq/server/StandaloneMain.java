@@ -65,7 +65,7 @@ public final class StandaloneMain implements ServerProgram {
                 start.parts()
                         .add(
                                 StandaloneServer.start(
-                                        start.home(),
+                                        start.stateDir(),
                                         nameServerPort,
                                         values,
                                         Optional.of(start.brokerFile())));

@@ -34,7 +34,7 @@ public final class StandaloneServer implements AutoCloseable {
     /**
      * Starts both servers.
      *
-     * @param home the installation's directory, the default location for files
+     * @param home the directory whose {@code data/} is the default location for files
      * @param nameServerPort 0: any free port
      * @param brokerValues settings of the broker; the NameServer listens on the same local address
      * @param file the file of the settings, which also stores changes made by tools

@@ -1,8 +1,10 @@
 package io.apogeemq.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +38,7 @@ class ClusterScriptIT {
         List<String> started = cluster(0, "start", LAYOUT);
         assertRole(started, "broker-a", "master");
         assertRole(started, "broker-a-s", "slave");
+        assertFalse(Files.exists(install.home().resolve("data")));
 
         cluster(0, "kill", "broker-a");
         assertRole(cluster(0, "status"), "broker-a", "stopped");
@@ -60,7 +63,11 @@ class ClusterScriptIT {
                 OsProcess.start(
                         "cluster-" + runs,
                         FOLDER,
-                        Map.of("APOGEE_CLASS_ARCHIVE", "off"),
+                        Map.of(
+                                "APOGEE_CLASS_ARCHIVE",
+                                "off",
+                                "APOGEE_STATE_DIR",
+                                FOLDER.resolve("its state").toString()),
                         command(words))) {
             assertEquals(exitCode, process.awaitExit(LONG), process::toString);
             return process.out();

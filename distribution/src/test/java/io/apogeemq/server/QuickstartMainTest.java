@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,6 +31,15 @@ class QuickstartMainTest {
                 this::printed);
         assertTrue(printed().contains("p99.9"), this::printed);
         assertFalse(Files.exists(home.resolve("data").resolve("quickstart")));
+    }
+
+    @Test
+    void saysInOneLineThatItCannotCreateItsStore() throws IOException {
+        Files.createFile(home.resolve("data"));
+
+        assertEquals(1, run("--freePorts"));
+        assertEquals(1, printed().lines().count(), this::printed);
+        assertTrue(printed().contains("APOGEE_STATE_DIR"), this::printed);
     }
 
     @Test

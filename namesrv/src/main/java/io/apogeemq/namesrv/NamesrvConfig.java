@@ -13,6 +13,7 @@ import io.apogeemq.common.config.ConfigResolver;
 import io.apogeemq.common.config.ConfigSchema;
 import io.apogeemq.common.config.ConfigSetting;
 import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.common.io.StateDirectory;
 import io.apogeemq.namesrv.controller.ControllerConfig;
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
 import io.apogeemq.namesrv.route.RouteRules;
@@ -259,15 +260,16 @@ public final class NamesrvConfig {
      */
     public static NamesrvConfig resolve(
             Path home, Optional<Path> file, Map<String, String> environment, List<String> words) {
+        Path stateDir = StateDirectory.of(home, environment);
         ConfigResolver resolver = SCHEMA.resolver().environment(environment).words(words);
         if (file.isPresent()) {
             resolver.file(ConfigFile.read(file.get()));
-            return new NamesrvConfig(resolver.resolve(), home, file);
+            return new NamesrvConfig(resolver.resolve(), stateDir, file);
         }
         readIfExists(home.resolve("conf").resolve("namesrv.conf"), resolver);
-        NamesrvConfig withoutChanges = new NamesrvConfig(resolver.resolve(), home, file);
+        NamesrvConfig withoutChanges = new NamesrvConfig(resolver.resolve(), stateDir, file);
         readIfExists(withoutChanges.updatePath(), resolver);
-        return new NamesrvConfig(resolver.resolve(), home, file);
+        return new NamesrvConfig(resolver.resolve(), stateDir, file);
     }
 
     private static void readIfExists(Path file, ConfigResolver resolver) {

@@ -1,0 +1,59 @@
+# Sourced by mq-env.sh. Fits the default heap and collector to the operator's options: the JVM refuses
+# to start with two collectors, or with an initial heap above the maximum.
+# shellcheck shell=sh
+
+# Prints the operator's options in the order in which the JVM reads them, with those in option files.
+given_options() {
+    for option in ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_OPT:-} ${JAVA_OPT_EXT:-} ${_JAVA_OPTIONS:-}; do
+        case $option in
+            @* | -XX:VMOptionsFile=*) awk '{ sub(/#.*/, ""); gsub(/["\r]/, ""); print }' "${option#*[@=]}" 2>/dev/null ;;
+            *) printf '%s\n' "$option" ;;
+        esac
+    done
+}
+
+# kibibytes SIZE: converts a size such as 512m. Prints 0 for anything else, which the JVM will judge.
+kibibytes() {
+    digits=${1%[kKmMgGtT]}
+    case $digits in
+        '' | 0* | *[!0-9]*) digits=0 ;;
+    esac
+    case $1 in
+        *[kK]) echo "$digits" ;;
+        *[mM]) echo $((digits << 10)) ;;
+        *[gG]) echo $((digits << 20)) ;;
+        *[tT]) echo $((digits << 30)) ;;
+        *) echo $(((digits + 1023) >> 10)) ;;
+    esac
+}
+
+# heap_option DEFAULT: prints -Xmx, large enough for the operator's other sizes, unless they set a maximum.
+heap_option() {
+    maximum=$1
+    for option in $(given_options); do
+        case $option in
+            -Xmx* | -XX:MaxHeapSize=* | -XX:MaxRAMPercentage=* | -XX:MaxRAMFraction=*) return ;;
+            -Xms*) needed=$(kibibytes "${option#-Xms}") ;;
+            -XX:InitialHeapSize=* | -XX:MinHeapSize=* | -XX:SoftMaxHeapSize=*) needed=$(kibibytes "${option#*=}") ;;
+            -Xmn*) needed=$((2 * $(kibibytes "${option#-Xmn}"))) ;; # as much again for the old generation
+            *) continue ;;
+        esac
+        [ "$needed" -le "$(kibibytes "$maximum")" ] || maximum=${needed}k
+    done
+    echo "-Xmx$maximum"
+}
+
+# Prints options that leave one collector on: the operator's last choice, else the serial one.
+collector_options() {
+    chosen=UseSerialGC
+    for option in $(given_options); do
+        case $option in
+            -XX:+UseSerialGC | -XX:+UseParallelGC | -XX:+UseG1GC | -XX:+UseZGC | -XX:+UseShenandoahGC | -XX:+UseEpsilonGC)
+                [ -z "$chosen" ] || echo "-XX:-$chosen"
+                chosen=${option#-XX:+}
+                ;;
+            "-XX:-$chosen") chosen= ;;
+        esac
+    done
+    [ -z "$chosen" ] || echo "-XX:+$chosen"
+}

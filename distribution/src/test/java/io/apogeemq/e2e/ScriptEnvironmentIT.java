@@ -1,0 +1,111 @@
+package io.apogeemq.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The environment chooses the JVM's options, and where the scripts write. */
+class ScriptEnvironmentIT {
+    private static final Path FOLDER = Install.folderFor(ScriptEnvironmentIT.class);
+
+    private static Install install;
+    private static int runs;
+
+    @BeforeAll
+    static void unpack() throws IOException {
+        install = Install.in(FOLDER.resolve("install"));
+        // Unlike permissions, files in place of the directories stop root, too.
+        Files.createFile(install.home().resolve("data"));
+        Files.createFile(install.home().resolve("logs"));
+        Files.writeString(FOLDER.resolve("options"), "# -Xmx1g\n-XX:+UseG1GC\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "JAVA_OPT, '', '', 128, Serial",
+        "JAVA_OPT, -Xms512m -Xmx512m, '', 512, Serial",
+        "JAVA_OPT, -Xms1G, '', 1024, Serial",
+        "JAVA_OPT, -Xms65536k, '', 128, Serial",
+        "JAVA_OPT, -Xmn256m, '', 512, Serial",
+        "JAVA_OPT, '', -XX:+UseG1GC, 128, G1",
+        "JAVA_OPT, -Xmx1g -XX:+UseParallelGC, -Xmx512m -XX:+UseG1GC, 512, G1",
+        "JAVA_OPT, -XX:MaxRAM=1g -XX:MaxRAMPercentage=50, '', 512, Serial",
+        "JAVA_OPT, @FOLDER/options, '', 128, G1",
+        "JAVA_TOOL_OPTIONS, -XX:+UseG1GC -Xms512m, '', 512, G1",
+        "JDK_JAVA_OPTIONS, -XX:+UseParallelGC, '', 128, Parallel"
+    })
+    void optionsOfTheOperatorReplaceTheDefaults(
+            String variable, String options, String last, long heapMebibytes, String collector) {
+        Map<String, String> environment =
+                Map.of(
+                        variable,
+                        options.replace("FOLDER", FOLDER.toString()),
+                        "JAVA_OPT_EXT",
+                        last + " -XX:+PrintCommandLineFlags --dry-run");
+
+        try (OsProcess java = start(environment, "mqadmin")) {
+            assertEquals(0, java.awaitExit(Deadline.LONG), java::toString);
+            String flags = String.join(" ", java.out());
+            assertTrue(flags.contains("-XX:MaxHeapSize=" + (heapMebibytes << 20)), flags);
+            assertTrue(flags.contains("-XX:+Use" + collector + "GC"), flags);
+        }
+    }
+
+    @Test
+    void clusterExplainsAReadOnlyInstallInOneLine() {
+        try (OsProcess refused = start(Map.of(), "cluster start 2m-noslave")) {
+            assertEquals(2, refused.awaitExit(Deadline.LONG), refused::toString);
+            assertEquals(1, refused.err().size(), refused::toString);
+            assertTrue(refused.err().get(0).contains("APOGEE_STATE_DIR"), refused::toString);
+        }
+    }
+
+    @Test
+    void oneVariableMovesAllDataAndLogs() {
+        String local = " bindAddress=127.0.0.1 brokerIP1=127.0.0.1 mappedFileSizeCommitLog=16m";
+
+        assertWrites("standalone", "--ports auto" + local, "data/store");
+        assertWrites("broker", "listenPort=0" + local, "data/store");
+        assertWrites(
+                "controller",
+                "controllerDLegerPeers=n0-127.0.0.1:" + Ports.free(),
+                "data/controller");
+    }
+
+    private static void assertWrites(String program, String arguments, String data) {
+        Path state = FOLDER.resolve("state of " + program);
+        try (OsProcess server =
+                start(
+                        Map.of("APOGEE_STATE_DIR", state.toString()),
+                        "mq" + program + " " + arguments)) {
+            server.awaitLine(line -> line.contains(" boot success. "), "that it has started");
+            assertEquals(List.of(), server.err());
+            assertTrue(Files.isDirectory(state.resolve(data)), data);
+            assertTrue(Files.exists(state.resolve("logs/" + program + ".log")), program);
+        }
+    }
+
+    private static OsProcess start(Map<String, String> environment, String command) {
+        Map<String, String> all = new HashMap<>(environment);
+        all.put("APOGEE_CLASS_ARCHIVE", "off");
+        String[] words = command.split(" ", -1);
+        words[0] = install.script(words[0]).toString();
+        runs++;
+        return OsProcess.start(
+                "run-" + runs,
+                FOLDER,
+                all,
+                Stream.concat(Stream.of("sh"), Stream.of(words)).toList());
+    }
+}
