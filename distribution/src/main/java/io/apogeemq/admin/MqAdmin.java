@@ -1,5 +1,6 @@
 package io.apogeemq.admin;
 
+import io.apogeemq.admin.output.EscapingOutput;
 import io.apogeemq.common.error.MqException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -31,8 +32,8 @@ public final class MqAdmin {
     private MqAdmin(
             CommandTable table, PrintStream out, PrintStream err, Map<String, String> environment) {
         this.table = table;
-        this.out = out;
-        this.err = err;
+        this.out = new EscapingOutput(out);
+        this.err = new EscapingOutput(err);
         this.environment = environment;
     }
 

@@ -16,6 +16,7 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.util.FileSize;
 import io.apogeemq.common.io.StateDirectory;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -37,13 +38,14 @@ import java.nio.file.Path;
  */
 public final class LogFiles extends ContextAwareBase implements Configurator {
     private static final String PATTERN =
-            "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level [%thread] %logger{20} - %msg%n";
+            "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level [%thread] %logger{20} - %msg%n%ex";
     private static final String TOOL_PATTERN = "%-5level %msg%n%nopex";
     private static final String FILE_SIZE = "64MB";
     private static final int OLD_FILES = 8;
 
     @Override
     public ExecutionStatus configure(LoggerContext context) {
+        EscapingConverters.install();
         String program = System.getProperty("apogeemq.program", "");
         if (program.isEmpty() || System.getProperty("logback.configurationFile") != null) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
@@ -125,6 +127,7 @@ public final class LogFiles extends ContextAwareBase implements Configurator {
         PatternLayoutEncoder encoder = new PatternLayoutEncoder();
         encoder.setContext(context);
         encoder.setPattern(pattern);
+        encoder.setCharset(StandardCharsets.UTF_8);
         encoder.start();
         appender.setContext(context);
         appender.setEncoder(encoder);

@@ -99,6 +99,25 @@ class QueryMessageCommandsTest {
     }
 
     @Test
+    void escapesControlCharactersOfAMessage() {
+        String raw = "a\nb\033[2J";
+        String shown = "a\\nb\\u001B[2J";
+        createTopic("Controls");
+        String id = send("Controls", raw, "-k", raw, "-c", raw).requireString("offsetMsgId");
+
+        CommandLineRun text = run("queryMsgById", "-t", "Controls", "-i", id);
+        CommandLineRun exact = run("queryMsgById", "-t", "Controls", "-i", id, "--output", "json");
+        CommandLineRun failed = run("topicStatus", "-t", raw, "--verbose");
+
+        assertEquals("Tags:                [" + shown + "]", text.outLines().get(2));
+        assertEquals("Keys:                [" + shown + "]", text.outLines().get(3));
+        assertEquals("Message Body:        " + shown, text.outLines().get(14));
+        assertEquals(raw, messages(exact).get(0).requireString("body"));
+        assertTrue(failed.err().contains("\\u001B[2J"), failed.err());
+        assertEquals(-1, (text.out() + failed.err()).indexOf('\033'));
+    }
+
+    @Test
     void saysThatNoMessageIsAtThatPlace() {
         createTopic("Wrong");
         MessageId real = MessageId.parse(send("Wrong", "x").requireString("offsetMsgId"));

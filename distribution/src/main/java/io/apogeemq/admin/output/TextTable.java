@@ -1,5 +1,6 @@
 package io.apogeemq.admin.output;
 
+import io.apogeemq.logging.ControlCharacters;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,7 @@ public final class TextTable {
         }
         List<String> row = new ArrayList<>(cells.length);
         for (int i = 0; i < cells.length; i++) {
-            String cell = String.valueOf(cells[i]);
+            String cell = ControlCharacters.escape(String.valueOf(cells[i])); // for its width
             row.add(cell);
             widths.set(i, Math.max(widths.get(i), cell.length()));
         }

@@ -6,6 +6,7 @@ import io.apogeemq.admin.CommandLines;
 import io.apogeemq.admin.HelpText;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.output.EscapingOutput;
 import io.apogeemq.store.StoreException;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreInUse;
@@ -45,8 +46,8 @@ public final class MqStore {
     private final PrintStream err;
 
     private MqStore(PrintStream out, PrintStream err) {
-        this.out = out;
-        this.err = err;
+        this.out = new EscapingOutput(out);
+        this.err = new EscapingOutput(err);
     }
 
     public static void main(String[] args) {

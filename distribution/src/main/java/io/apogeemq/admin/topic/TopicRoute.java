@@ -41,7 +41,7 @@ public final class TopicRoute {
                     if (call.arguments().has("list")) {
                         printTable(route, out);
                     } else {
-                        out.println(IndentedJson.of(WireJson.text(route)));
+                        IndentedJson.of(WireJson.text(route)).lines().forEach(out::println);
                     }
                 });
     }

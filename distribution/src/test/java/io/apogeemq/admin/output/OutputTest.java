@@ -31,6 +31,26 @@ class OutputTest {
     }
 
     @Test
+    void escapedCellsStayInTheirColumns() {
+        TextTable table = new TextTable().column("#Client", 2).column("#N", 2).row("a\nb\033", 1);
+
+        assertEquals(List.of("#Client     #N", "a\\nb\\u001B  1"), printed(table));
+    }
+
+    @Test
+    void onlyTheToolEndsALine() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        PrintStream out = new EscapingOutput(new PrintStream(bytes, true, StandardCharsets.UTF_8));
+
+        out.printf("%s\t%.1f%n", List.of("a\n"), 1.5);
+        out.append("订单\r").println(List.of((char) 0x9B, (char) 0x2028, (char) 0x202E));
+
+        assertEquals(
+                List.of("[a\\n]\t1.5", "订单\\r[\\u009B, \\u2028, \\u202E]"),
+                bytes.toString(StandardCharsets.UTF_8).lines().toList());
+    }
+
+    @Test
     void indentsJsonWithoutTouchingItsTexts() {
         String json = "{\"a\":[1,{\"b\":\"x,{}:\\\"\"}],\"c\":{},\"d\":[]}";
 

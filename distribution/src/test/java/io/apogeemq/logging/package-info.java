@@ -1,0 +1,2 @@
+/** Tests of the log format. */
+package io.apogeemq.logging;
