@@ -82,6 +82,7 @@ public final class BrokerMain implements ServerProgram {
                             + " gRPC clients are not supported");
         }
         ConfigValues values = values(start);
+        start.warnings().checkBroker(values);
         BrokerConfig config =
                 BrokerConfig.of(values, Optional.of(start.brokerFile()), start.stateDir());
         if (start.line().hasOption("p") || start.line().hasOption("m")) {
@@ -139,6 +140,9 @@ public final class BrokerMain implements ServerProgram {
                                         ? "  # " + source + ": " + setting.key().meaning()
                                         : ""));
             }
+        }
+        if (!onlyImportant) {
+            lines.addAll(StartWarnings.withoutEffect(given));
         }
         return lines;
     }

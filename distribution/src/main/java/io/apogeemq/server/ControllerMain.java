@@ -47,9 +47,11 @@ public final class ControllerMain implements ServerProgram {
         NamesrvConfig config =
                 NamesrvConfig.resolve(
                         start.home(), file, start.environment(), start.line().getArgList());
+        start.warnings().check(config.values());
         List<String> lines = new ArrayList<>();
         if (start.line().hasOption("p")) {
             config.effective().forEach((key, value) -> lines.add(key + '=' + value));
+            lines.addAll(StartWarnings.withoutEffect(config.values()));
             return lines;
         }
         EventLoops loops = start.parts().add(new EventLoops("io", 1, EventLoops.Transport.AUTO));

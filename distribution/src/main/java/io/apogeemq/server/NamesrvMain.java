@@ -48,12 +48,15 @@ public final class NamesrvMain implements ServerProgram {
                         start.configFile(),
                         start.environment(),
                         start.line().getArgList());
+        start.warnings().checkNameServer(config.values());
         List<String> lines = new ArrayList<>();
         if (start.line().hasOption("p")) {
             if (start.line().hasOption("explain")) {
-                return config.explained();
+                lines.addAll(config.explained());
+            } else {
+                config.effective().forEach((key, value) -> lines.add(key + '=' + value));
             }
-            config.effective().forEach((key, value) -> lines.add(key + '=' + value));
+            lines.addAll(StartWarnings.withoutEffect(config.values()));
             return lines;
         }
         // A single thread can handle the route requests of a large cluster.

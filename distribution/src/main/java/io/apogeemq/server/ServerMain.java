@@ -82,6 +82,7 @@ final class ServerMain {
     /** Returns the exit code, or {@link #RUNNING}. */
     int exitCode(ServerProgram program, String... args) {
         Parts parts = new Parts();
+        StartWarnings warnings = new StartWarnings();
         try {
             CommandLine line = new DefaultParser().parse(options(program), args);
             if (line.hasOption("h")) {
@@ -89,10 +90,11 @@ final class ServerMain {
                 return OK;
             }
             List<String> lines =
-                    program.run(new ServerProgram.Start(line, home, environment, parts));
+                    program.run(new ServerProgram.Start(line, home, environment, parts, warnings));
             if (!parts.isEmpty()) {
                 Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(parts), "stop"));
             }
+            warnings.lines().forEach(warning -> err.println("warning: " + warning));
             lines.forEach(out::println);
             out.flush();
             return parts.isEmpty() ? OK : RUNNING;

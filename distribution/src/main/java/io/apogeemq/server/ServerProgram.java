@@ -22,7 +22,12 @@ interface ServerProgram {
      * @param home the installation's directory, the default location for files
      * @param parts collects the started parts, to close them
      */
-    record Start(CommandLine line, Path home, Map<String, String> environment, Parts parts) {
+    record Start(
+            CommandLine line,
+            Path home,
+            Map<String, String> environment,
+            Parts parts,
+            StartWarnings warnings) {
 
         /** The parent of {@code data/}. */
         Path stateDir() {

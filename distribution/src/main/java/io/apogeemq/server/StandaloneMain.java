@@ -61,6 +61,7 @@ public final class StandaloneMain implements ServerProgram {
         }
         ConfigValues values = resolver.resolve();
         values.notice().ifPresent(log::warn);
+        start.warnings().checkBroker(values);
         StandaloneServer server =
                 start.parts()
                         .add(

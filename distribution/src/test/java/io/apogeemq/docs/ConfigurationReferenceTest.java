@@ -28,9 +28,18 @@ class ConfigurationReferenceTest {
                 A setting is given, in falling order, by the option `-n`, a word `key=value` behind the options,
                 an environment variable `APOGEE_KEY_NAME`, the file of the option `-c` (Java properties) or without
                 `-c` the installation's `conf/broker.conf`, `conf/namesrv.conf` or `conf/controller.conf`, or its default.
-                An unknown key or a value of the wrong type stops the start and names the nearest key.
-                Settings of Apache's broker that have no meaning here, or had another name in older releases, are
-                accepted, with one warning in the log.
+
+                | In the settings | At the start |
+                |---|---|
+                | an unknown key, an XML comment, a wrapped comment | ignored; one warning names the lines (up to 100) and their nearest keys |
+                | the same with `strictConfig=true`; a near miss of a critical key (listed below); a value of the wrong type | the start stops |
+                | a key of Apache RocketMQ without effect here, or with an older name | accepted, and named in the log; `-p` lists those without effect |
+                | `jRaft*` without `controllerDLegerPeers` | the start stops |
+                | a number, size or duration written as `1024 * 1024` | the product |
+                | ` # comment` behind a value, quotes around it, invisible characters | left out, with a warning for names and paths; a path that exists as written is kept; `\\#` is a literal `#` |
+
+                As in Apache RocketMQ, a `key=value` line between `<!--` and `-->` counts. Without `storePathRootDir` a broker warns if
+                Apache's default, `~/store`, has a store; so does a name server for `kvConfigPath` and `~/namesrv/kvConfig.json`.
 
                 # Broker
 

@@ -76,6 +76,10 @@ public final class ApacheBroker implements AutoCloseable {
         return process;
     }
 
+    public Path configFile() {
+        return configFile;
+    }
+
     public String address() {
         return address;
     }

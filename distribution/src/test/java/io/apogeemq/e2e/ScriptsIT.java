@@ -155,7 +155,7 @@ class ScriptsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"mqnamesrv, listenPrt, listenPort", "mqbroker, flushDiskTyp, flushDiskType"})
+    @CsvSource({"mqnamesrv, bindAdress, bindAddress", "mqbroker, flushDiskTyp, flushDiskType"})
     void anUnknownSettingIsRefusedWithTheNearestOne(String script, String key, String nearest)
             throws IOException {
         Path config = config(script + "-unknown.conf", key + "=1");
@@ -502,6 +502,8 @@ class ScriptsIT {
         runs++;
         Map<String, String> all = new HashMap<>(environment);
         all.putIfAbsent("APOGEE_CLASS_ARCHIVE", "off");
+        all.putIfAbsent("JAVA_OPT_EXT", "-Duser.home=."); // without data of RocketMQ
+
         OsProcess process =
                 OsProcess.start("run-" + port + "-" + runs, FOLDER, all, List.of(command));
         started.add(process);

@@ -137,7 +137,7 @@ class BrokerMainTest {
                 "brokerClusterName=; 6; config key 'brokerClusterName'",
                 "-c /no/such/file; 2; config file '/no/such/file': not found",
                 "-n noport; 2; 'namesrvAddr'",
-                "listenPrt=1; 6; did you mean 'listenPort'",
+                "listenPrt=1 strictConfig=true; 6; did you mean 'listenPort'",
                 "listenPort=abc; 6; config key 'listenPort'",
                 "listenPort=70000; 6; config key 'listenPort'",
                 "brokerRole=SLAVE; 6; a slave needs an id above 0",

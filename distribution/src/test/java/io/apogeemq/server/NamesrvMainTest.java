@@ -68,7 +68,9 @@ class NamesrvMainTest {
 
     @Test
     void saysWhatIsWrongWithTheCommandLine() throws IOException {
-        Path wrong = Files.writeString(home.resolve("wrong.conf"), "a=1\nlistenPrt=9876\n");
+        Path wrong =
+                Files.writeString(
+                        home.resolve("wrong.conf"), "a=1\nlistenPrt=9876\nstrictConfig=true\n");
 
         assertEquals(2, run("--unknown"));
         assertEquals(2, run("-c", home.resolve("nowhere.conf").toString()));

@@ -75,14 +75,16 @@ class StandaloneMainTest {
 
     @Test
     void refusesAnUnknownSettingAndNamesTheNearest() {
-        assertEquals(ServerMain.INVALID_SETTING, run("--ports", "auto", "listenPrt=1"));
+        assertEquals(
+                ServerMain.INVALID_SETTING,
+                run("--ports", "auto", "listenPrt=1", "strictConfig=true"));
         assertTrue(errors().contains("listenPort"), errors());
     }
 
     @Test
     void readsTheBrokersFileOfTheInstallation() throws IOException {
         Files.createDirectories(home.resolve("conf"));
-        Files.writeString(home.resolve("conf/broker.conf"), "listenPrt=1\n");
+        Files.writeString(home.resolve("conf/broker.conf"), "listenPrt=1\nstrictConfig=true\n");
 
         assertEquals(ServerMain.INVALID_SETTING, run("--ports", "auto"));
         assertTrue(errors().contains("broker.conf:1"), errors());

@@ -115,7 +115,7 @@ public final class NamesrvConfig {
                     .reloadable()
                     .means("How long needWaitForService waits.")
                     .build();
-    private static final ConfigKey KV_CONFIG_PATH =
+    public static final ConfigKey KV_CONFIG_PATH =
             path("kvConfigPath")
                     .defaultShownAs("data/namesrv/kvConfig.json")
                     .means("File of the key-value configuration.")
@@ -158,11 +158,21 @@ public final class NamesrvConfig {
                     .add(ENABLE_ALL_TOPIC_LIST, ENABLE_TOPIC_LIST)
                     .add(ORDER_MESSAGE_ENABLE, RETURN_ORDER_CONFIG, NEED_WAIT, WAIT_SECONDS)
                     .section("Files")
-                    .add(KV_CONFIG_PATH, CONFIG_STORE_PATH, CONFIG_BLACK_LIST)
+                    .add(KV_CONFIG_PATH, CONFIG_STORE_PATH, CONFIG_BLACK_LIST, ConfigSchema.STRICT)
                     .section("Controller")
                     .add(ControllerKeys.ENABLED, ControllerKeys.GROUP, ControllerKeys.PEERS)
                     .add(ControllerKeys.SELF, ControllerKeys.STORE_PATH)
                     .add(ControllerKeys.ALLOWS_UNCLEAN)
+                    .critical(BIND_ADDRESS, CONFIG_BLACK_LIST, KV_CONFIG_PATH)
+                    .critical(ControllerKeys.PEERS, ControllerKeys.SELF, ControllerKeys.GROUP)
+                    .critical(ControllerKeys.STORE_PATH, ControllerKeys.ALLOWS_UNCLEAN)
+                    // If they were ignored, each controller would elect masters on its own.
+                    .replaced(
+                            "jRaft",
+                            ControllerKeys.PEERS,
+                            "list the controllers in controllerDLegerPeers=n0-host:port;n1-host:port,"
+                                    + " with the ports of jRaftControllerRPCAddr, and name this one in"
+                                    + " controllerDLegerSelfId")
                     .withoutEffect(
                             "thread pools and queues have fixed sizes",
                             "clientRequestThreadPoolNums",
@@ -197,7 +207,6 @@ public final class NamesrvConfig {
                     .withoutEffect(
                             "brokers find the members of their group themselves",
                             "notifyMinBrokerIdChanged")
-                    .withoutEffect("unknown keys are always rejected", "strictConfig")
                     .withoutEffect(
                             "the controller looks for failed masters all the time, and always tells"
                                     + " brokers about new ones",
@@ -243,7 +252,7 @@ public final class NamesrvConfig {
      * Creates settings for an embedded name server.
      *
      * @param home the installation; files are stored below it
-     * @throws ConfigException when a key is not known or a value is wrong
+     * @throws ConfigException when a critical key is misspelled or a value is wrong
      */
     public static NamesrvConfig of(Path home, Map<String, String> settings) {
         List<String> words =
@@ -282,7 +291,8 @@ public final class NamesrvConfig {
         return home.resolve("data").resolve("namesrv");
     }
 
-    ConfigValues values() {
+    /** The text form. */
+    public ConfigValues values() {
         return values;
     }
 

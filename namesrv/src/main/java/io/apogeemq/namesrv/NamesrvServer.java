@@ -136,6 +136,7 @@ public final class NamesrvServer implements AutoCloseable {
 
     /** A controller without a name server, not started. */
     public static ControllerServer controllerAlone(NamesrvConfig config, EventLoops loops) {
+        config.notice().ifPresent(log::warn);
         LiveConfig live = new LiveConfig(config);
         return controller(live, new ConfigProcessor(live), loops);
     }

@@ -303,8 +303,8 @@ public final class BrokerConfigKeys {
                     unsupported("authenticationEnabled", "access control"),
                     unsupported("authorizationEnabled", "access control"),
                     unsupported("useTLS", "TLS"),
-                    unsupported("enableSlaveActingMaster", "failover"),
-                    unsupported("enableDLegerCommitLog", "the DLedger log"));
+                    byController("enableSlaveActingMaster", "a slave that acts as master"),
+                    byController("enableDLegerCommitLog", "the DLedger log"));
 
     public static final ConfigSchema SCHEMA = schema();
 
@@ -352,10 +352,26 @@ public final class BrokerConfigKeys {
                         .section("Index of keys")
                         .add(IndexKeys.all())
                         .section("Settings")
-                        .add(CONFIG_BLACK_LIST);
+                        .add(CONFIG_BLACK_LIST, ConfigSchema.STRICT);
         schema.section("Not in this release").add(UNSUPPORTED_SWITCHES.toArray(ConfigKey[]::new));
+        addCritical(schema);
         addPeerKeys(schema);
         return schema.build();
+    }
+
+    /** Durability, retention, access and the place of the log depend on these. */
+    private static void addCritical(ConfigSchema.Builder schema) {
+        schema.critical(FLUSH_DISK_TYPE, FLUSH_INTERVAL_COMMIT_LOG, BROKER_ROLE)
+                .critical(ReplicationKeys.IN_SYNC_REPLICAS, ReplicationKeys.MIN_IN_SYNC_REPLICAS)
+                .critical(ReplicationKeys.ENABLE_CONTROLLER_MODE)
+                .critical(RetentionKeys.FILE_RESERVED_TIME, RetentionKeys.DELETE_WHEN)
+                .critical(
+                        RetentionKeys.DISK_MAX_USED_SPACE_RATIO,
+                        RetentionKeys.DISK_SPACE_CLEAN_FORCIBLY_RATIO,
+                        RetentionKeys.CLEAN_FILE_FORCIBLY_ENABLE)
+                .critical(BIND_ADDRESS, BROKER_PERMISSION, CONFIG_BLACK_LIST)
+                .critical(STORE_PATH_ROOT_DIR, STORE_PATH_COMMIT_LOG)
+                .critical(UNSUPPORTED_SWITCHES.toArray(ConfigKey[]::new));
     }
 
     /** Parses {@code peer-keys.txt}: {@code # reason}, followed by lines of names. */
@@ -395,6 +411,15 @@ public final class BrokerConfigKeys {
     private static ConfigKey unsupported(String name, String what) {
         return ConfigKey.bool(name)
                 .means(what + " is not supported in this release: leave it false")
+                .build();
+    }
+
+    private static ConfigKey byController(String name, String what) {
+        return ConfigKey.bool(name)
+                .means(
+                        what
+                                + " is not supported: leave it false, and for failover set"
+                                + " enableControllerMode=true and controllerAddr")
                 .build();
     }
 

@@ -25,7 +25,7 @@ import java.util.List;
  *             four hexadecimal digits after a u
  * </pre>
  *
- * UTF-8, else Latin-1. If a key is repeated, the last value counts.
+ * UTF-16 with a byte order mark, UTF-8, else Latin-1. If a key is repeated, the last value counts.
  *
  * <p>Threads: immutable. Errors: {@link ConfigException} if the file cannot be read.
  */
@@ -66,7 +66,12 @@ public final class ConfigFile {
         try {
             byte[] bytes = Files.readAllBytes(path);
             Charset charset = charsetOf(bytes);
-            return parse(path.toString(), charset, new String(bytes, charset));
+            String text = new String(bytes, charset);
+            if (text.indexOf(0) >= 0) {
+                throw new ConfigException(
+                        "config file '" + path + "' is not text; save it as UTF-8");
+            }
+            return parse(path.toString(), charset, text);
         } catch (NoSuchFileException e) {
             throw new ConfigException("config file '" + path + "': not found");
         } catch (IOException e) {
@@ -76,6 +81,10 @@ public final class ConfigFile {
 
     /** Latin-1 preserves every byte, so comments in another encoding survive a change. */
     private static Charset charsetOf(byte[] bytes) {
+        char first = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
+        if (first == 0xFEFF || first == 0xFFFE) {
+            return StandardCharsets.UTF_16;
+        }
         try {
             StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
             return StandardCharsets.UTF_8;
@@ -93,6 +102,10 @@ public final class ConfigFile {
         return entries;
     }
 
+    List<TypedLine> typedLines() {
+        return TypedLine.of(lines);
+    }
+
     /**
      * Returns the file with one value changed in place, or appended. Comments, order and all other
      * lines are preserved.
@@ -102,11 +115,11 @@ public final class ConfigFile {
         String line = PropertiesText.line(key, value, isUtf8 ? Character.MAX_VALUE : 0xFF);
         List<String> changed = new ArrayList<>(lines);
         Entry last = null;
-        for (Entry entry : entries) {
-            last = entry.key().equals(key) ? entry : last;
+        for (TypedLine typed : typedLines()) {
+            last = !typed.isProse() && typed.entry().key().equals(key) ? typed.entry() : last;
         }
         if (last == null) {
-            if (!lines.isEmpty() && lines.get(lines.size() - 1).endsWith("\\")) {
+            if (!lines.isEmpty() && lines.get(lines.size() - 1).contains("\\")) {
                 changed.add(""); // else the line would go on with the value before it
             }
             changed.add(line);

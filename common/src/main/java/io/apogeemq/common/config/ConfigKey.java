@@ -192,6 +192,16 @@ public final class ConfigKey {
         return unmet.map(expected -> "expected " + expected);
     }
 
+    /** The text with a product of numbers worked out, so that tools get a plain number. */
+    String evaluated(String text) {
+        OptionalLong product =
+                switch (type) {
+                    case INT, LONG, BYTES, DURATION -> ConfigText.product(text);
+                    case STRING, BOOL, ENUM, PATH, ADDRESSES -> OptionalLong.empty();
+                };
+        return product.isPresent() ? Long.toString(product.getAsLong()) : text;
+    }
+
     private boolean isInRange(OptionalLong number) {
         return number.isPresent() && number.getAsLong() >= min && number.getAsLong() <= max;
     }

@@ -23,6 +23,7 @@ public record ConfigProblem(
     /** A one-line message for the operator. */
     public String message() {
         String text = "config key '" + key + "' (" + source + ") " + problem;
+        text = text.replaceAll("\\p{Cc}", "?");
         return text.length() <= MAX_LENGTH ? text : text.substring(0, MAX_LENGTH) + "...";
     }
 }

@@ -1,14 +1,16 @@
 package io.apogeemq.common.config;
 
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Merges the settings of one start. Precedence, highest first: options, {@code key=value}
@@ -20,8 +22,16 @@ public final class ConfigResolver {
     private static final String ENVIRONMENT_PREFIX = "APOGEE_";
     private static final int MAX_PROBLEMS = 50;
 
-    /** A value as it was given. */
-    private record Given(String key, String value, String source) {}
+    private static final int MAX_SHOWN_KEY = 80;
+    private static final Pattern COMMENT_SIGN = Pattern.compile("[<;/*]");
+    private static final Pattern ODD_PATH = Pattern.compile("^~|[$#;\\p{Cc}]");
+
+    /** A value as it was meant, and as it was written; see {@link TypedLine}. */
+    private record Given(String key, String value, String literal, String source, boolean isProse) {
+        Given(String key, String literal, String source) {
+            this(key, TypedLine.meant(literal), literal, source, false);
+        }
+    }
 
     private final ConfigSchema schema;
     private final List<Given> fallbacks = new ArrayList<>();
@@ -36,8 +46,15 @@ public final class ConfigResolver {
     }
 
     public ConfigResolver file(ConfigFile file) {
-        for (ConfigFile.Entry entry : file.entries()) {
-            fromFile.add(new Given(entry.key(), entry.value(), file.name() + ":" + entry.line()));
+        for (TypedLine line : file.typedLines()) {
+            ConfigFile.Entry entry = line.entry();
+            fromFile.add(
+                    new Given(
+                            entry.key(),
+                            entry.value(),
+                            line.literal(),
+                            file.name() + ":" + entry.line(),
+                            line.isProse()));
         }
         return this;
     }
@@ -110,11 +127,27 @@ public final class ConfigResolver {
                         new ConfigSetting(key, key.defaultText(), ConfigSetting.DEFAULT_SOURCE));
             }
         }
-        Notices notices = new Notices();
-        for (List<Given> layer :
-                List.of(fallbacks, fromFile, fromEnvironment, fromWords, fromOptions)) {
-            for (Given given : layer) {
+        ConfigNotices notices = new ConfigNotices();
+        List<Given> all =
+                Stream.of(fallbacks, fromFile, fromEnvironment, fromWords, fromOptions)
+                        .flatMap(List::stream)
+                        .toList();
+        boolean isStrict =
+                schema.key(ConfigSchema.STRICT.name()).isEmpty()
+                        || last(all, ConfigSchema.STRICT).flatMap(ConfigText::bool).orElse(false);
+        for (Given given : all) {
+            if (problems.size() >= MAX_PROBLEMS) {
+                break; // not a config file, and each problem costs a search
+            }
+            if (!given.isProse && schema.key(given.key).isPresent()) {
                 accept(given, settings, notices);
+                continue;
+            }
+            Optional<String> danger = danger(given, all);
+            if (danger.isPresent() || isStrict) {
+                problems.add(problem(given, danger.orElseGet(() -> unknownText(given))));
+            } else {
+                notices.doubt(() -> problem(given, ignoredText(given)));
             }
         }
         if (!problems.isEmpty()) {
@@ -125,37 +158,45 @@ public final class ConfigResolver {
             layer.forEach(
                     given -> schema.key(given.key).map(ConfigKey::name).ifPresent(overriding::add));
         }
-        return new ConfigValues(settings, notices.text(), overriding);
+        return new ConfigValues(settings, notices, overriding);
     }
 
     /** See {@link ConfigSchema#update}. */
     ConfigValues update(ConfigValues current, Map<String, String> changes) {
         Map<String, ConfigSetting> changed = new LinkedHashMap<>();
-        Notices notices = new Notices();
-        changes.forEach((key, value) -> accept(new Given(key, value, "update"), changed, notices));
+        ConfigNotices notices = new ConfigNotices();
+        for (Map.Entry<String, String> change : changes.entrySet()) {
+            Given given =
+                    new Given(
+                            change.getKey(), change.getValue(), change.getValue(), "update", false);
+            if (schema.key(given.key).isPresent()) {
+                accept(given, changed, notices);
+            } else if (problems.size() < MAX_PROBLEMS) {
+                problems.add(problem(given, unknownText(given)));
+            }
+        }
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);
         }
         return current.with(changed);
     }
 
-    private void accept(Given given, Map<String, ConfigSetting> settings, Notices notices) {
-        if (problems.size() >= MAX_PROBLEMS) {
-            return; // not a config file, and each problem costs a search
-        }
-        Optional<ConfigKey> known = schema.key(given.key);
-        if (known.isEmpty()) {
-            problems.add(problem(given, unknownText(given.key)));
-            return;
-        }
-        ConfigKey key = known.get();
-        String value = given.value.trim();
+    private static Optional<String> last(List<Given> all, ConfigKey key) {
+        return all.stream()
+                .filter(given -> !given.isProse && given.key.equals(key.name()))
+                .reduce((earlier, later) -> later)
+                .map(Given::value);
+    }
+
+    private void accept(Given given, Map<String, ConfigSetting> settings, ConfigNotices notices) {
+        ConfigKey key = schema.key(given.key).orElseThrow();
         if (!key.name().equals(given.key)) {
             notices.renamed(given.key, key);
         }
         if (!key.hasEffect()) {
             notices.withoutEffect(key);
         } else {
+            String value = key.evaluated(value(key, given, notices));
             Optional<String> wrong = key.problemWith(value);
             if (wrong.isPresent()) {
                 String shown = key.isSecret() ? "has a wrong value; " : "is '" + value + "'; ";
@@ -166,44 +207,73 @@ public final class ConfigResolver {
         }
     }
 
-    private String unknownText(String name) {
-        return schema.nearest(name)
-                .map(nearest -> "is unknown; did you mean '" + nearest + "'?")
-                .orElse("is unknown; the option -p lists all keys");
+    /** Any text is a valid name or path, so those that are not taken as written get a warning. */
+    private static String value(ConfigKey key, Given given, ConfigNotices notices) {
+        String meant = given.value.trim();
+        String literal = given.literal.trim();
+        boolean isPath = key.type() == ConfigType.PATH;
+        if (!meant.equals(literal) && (isPath || key.type() == ConfigType.STRING)) {
+            String extras = "has a comment, quotes or an invisible character; ";
+            if (isPath && ConfigText.path(literal).filter(Files::exists).isPresent()) {
+                // RocketMQ takes it literally, so the data is there.
+                notices.doubt(
+                        () -> problem(given, extras + "'" + literal + "' exists and is used"));
+                return literal;
+            }
+            String shown = new ConfigSetting(key, meant, given.source).shownText();
+            notices.doubt(() -> problem(given, extras + "it is read as '" + shown + "'"));
+        }
+        if (isPath && ODD_PATH.matcher(meant).find()) {
+            notices.doubt(() -> problem(given, "is taken literally: '" + meant + "'"));
+        }
+        return meant;
+    }
+
+    /** Why an unknown key can't be ignored; empty if it can. */
+    private Optional<String> danger(Given given, List<Given> all) {
+        if (given.isProse || COMMENT_SIGN.matcher(given.key).lookingAt()) {
+            return Optional.empty();
+        }
+        String name = name(given);
+        return schema.replaced(name)
+                .filter(replaced -> last(all, replaced.by()).isEmpty())
+                .map(replaced -> "is not supported; " + replaced.advice())
+                .or(() -> schema.nearlyCritical(name).map(key -> unknownText(given)));
+    }
+
+    /** A full-width '=' or ':' does not end the key of a property. */
+    private static String name(Given given) {
+        return given.key.split("[\uFF1D\uFF1A]", 2)[0];
+    }
+
+    private Optional<String> suggestion(Given given) {
+        if (given.isProse) {
+            return Optional.of("; if the line is a comment, begin it with '#'");
+        }
+        if (!name(given).equals(given.key)) {
+            return Optional.of("; write an ASCII '=' behind it");
+        }
+        Optional<ConfigKey> critical = schema.nearlyCritical(given.key);
+        return schema.nearest(given.key)
+                .filter(key -> critical.isEmpty() || key.hasEffect())
+                .or(() -> critical)
+                .map(key -> "; did you mean '" + key + "'?");
+    }
+
+    private String unknownText(Given given) {
+        return "is unknown" + suggestion(given).orElse("; the option -p lists all keys");
+    }
+
+    private String ignoredText(Given given) {
+        return "is unknown and ignored" + suggestion(given).orElse("");
     }
 
     private static ConfigProblem problem(Given given, String text) {
-        return new ConfigProblem(given.key, given.value, given.source, text);
-    }
-
-    /** Collects keys that an operator may want to remove or rename. */
-    private static final class Notices {
-        private final Set<String> renamed = new LinkedHashSet<>();
-        private final Map<String, Set<String>> withoutEffect = new LinkedHashMap<>(); // by reason
-
-        void renamed(String oldName, ConfigKey key) {
-            renamed.add(oldName + " (now " + key + ")");
-        }
-
-        void withoutEffect(ConfigKey key) {
-            withoutEffect
-                    .computeIfAbsent(key.meaning(), why -> new LinkedHashSet<>())
-                    .add(key.name());
-        }
-
-        /** One line for all of them. */
-        Optional<String> text() {
-            List<String> parts = new ArrayList<>();
-            if (!renamed.isEmpty()) {
-                parts.add("config keys with an old name: " + String.join(", ", renamed));
-            }
-            if (!withoutEffect.isEmpty()) {
-                List<String> groups = new ArrayList<>();
-                withoutEffect.forEach(
-                        (why, names) -> groups.add(String.join(", ", names) + " (" + why + ")"));
-                parts.add("config keys without effect: " + String.join("; ", groups));
-            }
-            return parts.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", parts));
-        }
+        String name = name(given);
+        return new ConfigProblem(
+                name.substring(0, Math.min(name.length(), MAX_SHOWN_KEY)),
+                given.value,
+                given.source,
+                text);
     }
 }

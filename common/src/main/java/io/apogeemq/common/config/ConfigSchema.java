@@ -14,17 +14,28 @@ import java.util.Optional;
  */
 public final class ConfigSchema {
 
+    /** A schema with this key tolerates unknown keys at start; one without it is always strict. */
+    public static final ConfigKey STRICT =
+            ConfigKey.bool("strictConfig").means("every unknown key stops the start").build();
+
+    /** RocketMQ's keys with a prefix, for which the operator must set another one. */
+    record Replaced(String prefix, ConfigKey by, String advice) {}
+
     /** The keys under one heading of the reference. */
     private record Section(String title, List<ConfigKey> keys) {}
 
     private final List<Section> sections;
     private final Map<String, ConfigKey> byName;
     private final Map<String, ConfigKey> byOldName;
+    private final List<ConfigKey> critical;
+    private final List<Replaced> replaced;
 
     private ConfigSchema(Builder from) {
         this.sections = List.copyOf(from.sections);
         this.byName = new LinkedHashMap<>(from.byName);
         this.byOldName = Map.copyOf(from.byOldName);
+        this.critical = List.copyOf(from.critical);
+        this.replaced = List.copyOf(from.replaced);
     }
 
     public static Builder builder() {
@@ -61,6 +72,19 @@ public final class ConfigSchema {
         return NearestName.to(name, byName.keySet()).map(byName::get);
     }
 
+    /** The critical key that an unknown name misspells. */
+    Optional<ConfigKey> nearlyCritical(String name) {
+        return critical.stream()
+                .filter(key -> NearestName.isNearMiss(name, key.name()))
+                .findFirst();
+    }
+
+    Optional<Replaced> replaced(String name) {
+        return replaced.stream()
+                .filter(it -> name.regionMatches(true, 0, it.prefix, 0, it.prefix.length()))
+                .findFirst();
+    }
+
     /** The reference as Markdown tables, without keys that have no effect. */
     public String toMarkdown() {
         StringBuilder text = new StringBuilder();
@@ -78,6 +102,10 @@ public final class ConfigSchema {
                 appendRow(text, key);
             }
             text.append('\n');
+        }
+        if (!critical.isEmpty()) {
+            List<String> names = critical.stream().map(key -> "`" + key + "`").toList();
+            text.append("Critical keys: ").append(String.join(", ", names)).append(".\n\n");
         }
         return text.toString();
     }
@@ -102,6 +130,8 @@ public final class ConfigSchema {
         private final List<Section> sections = new ArrayList<>();
         private final Map<String, ConfigKey> byName = new LinkedHashMap<>();
         private final Map<String, ConfigKey> byOldName = new HashMap<>();
+        private final List<ConfigKey> critical = new ArrayList<>();
+        private final List<Replaced> replaced = new ArrayList<>();
 
         private Builder() {}
 
@@ -125,6 +155,18 @@ public final class ConfigSchema {
                 }
                 sections.get(sections.size() - 1).keys.add(key);
             }
+            return this;
+        }
+
+        /** Keys whose default can cost data or open access: a misspelling stops the start. */
+        public Builder critical(ConfigKey... keys) {
+            critical.addAll(List.of(keys));
+            return this;
+        }
+
+        /** Unknown keys with the prefix stop the start with the advice, unless {@code by} is set. */
+        public Builder replaced(String prefix, ConfigKey by, String advice) {
+            replaced.add(new Replaced(prefix, by, advice));
             return this;
         }
 

@@ -24,6 +24,20 @@ final class ConfigText {
         }
     }
 
+    /** {@code 1024 * 1024}; empty unless there are several factors, none of them negative. */
+    static OptionalLong product(String text) {
+        String[] factors = text.split("\\*", -1);
+        long product = 1;
+        for (String factor : factors) {
+            long number = wholeNumber(factor.trim()).orElse(-1);
+            if (number < 0 || (number > 0 && product > Long.MAX_VALUE / number)) {
+                return OptionalLong.empty();
+            }
+            product *= number;
+        }
+        return factors.length > 1 ? OptionalLong.of(product) : OptionalLong.empty();
+    }
+
     static Optional<Boolean> bool(String text) {
         if (text.equalsIgnoreCase("true")) {
             return Optional.of(true);

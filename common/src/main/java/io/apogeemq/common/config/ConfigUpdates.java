@@ -104,10 +104,11 @@ public final class ConfigUpdates {
     /** The settings together with those that wait in the file. */
     private ConfigValues afterRestart(ConfigValues current, ConfigFile content) {
         Map<String, String> waiting = new HashMap<>();
-        for (ConfigFile.Entry entry : content.entries()) {
+        for (TypedLine line : content.typedLines()) {
+            ConfigFile.Entry entry = line.entry();
             schema.key(entry.key())
-                    .filter(key -> !current.overridesFile(key.name()))
-                    .filter(key -> key.problemWith(entry.value().trim()).isEmpty())
+                    .filter(key -> !line.isProse() && !current.overridesFile(key.name()))
+                    .filter(key -> key.problemWith(key.evaluated(entry.value())).isEmpty())
                     .ifPresent(key -> waiting.put(key.name(), entry.value()));
         }
         return schema.update(current, waiting);
@@ -131,6 +132,11 @@ public final class ConfigUpdates {
         ConfigFile changed = content;
         for (Map.Entry<String, String> change : changes.entrySet()) {
             changed = changed.with(change.getKey(), change.getValue());
+        }
+        if (Boolean.parseBoolean(changes.get(ConfigSchema.STRICT.name()))) {
+            schema.resolver()
+                    .file(changed)
+                    .resolve(); // or its unknown keys would stop the next start
         }
         try {
             changed.write(file.get());

@@ -17,13 +17,13 @@ import java.util.Set;
  */
 public final class ConfigValues {
     private final Map<String, ConfigSetting> settings;
-    private final Optional<String> notice;
+    private final ConfigNotices notices;
     private final Set<String> overriding; // names of keys
 
     ConfigValues(
-            Map<String, ConfigSetting> settings, Optional<String> notice, Set<String> overriding) {
+            Map<String, ConfigSetting> settings, ConfigNotices notices, Set<String> overriding) {
         this.settings = settings;
-        this.notice = notice;
+        this.notices = notices;
         this.overriding = overriding;
     }
 
@@ -80,9 +80,19 @@ public final class ConfigValues {
         return List.copyOf(settings.values());
     }
 
-    /** A one-line notice about renamed and ineffective keys, to be logged at start. */
+    /** A one-line notice with the {@link #warning}, renamed and ineffective keys, to be logged at start. */
     public Optional<String> notice() {
-        return notice;
+        return notices.text();
+    }
+
+    /** One line about ignored keys and doubtful values, for the operator's terminal. */
+    public Optional<String> warning() {
+        return notices.warning();
+    }
+
+    /** The given keys that have no effect, each with the reason. */
+    public List<String> keysWithoutEffect() {
+        return notices.keysWithoutEffect();
     }
 
     /**
@@ -111,7 +121,7 @@ public final class ConfigValues {
     ConfigValues with(Map<String, ConfigSetting> changed) {
         Map<String, ConfigSetting> merged = new LinkedHashMap<>(settings);
         merged.putAll(changed);
-        return new ConfigValues(merged, notice, overriding);
+        return new ConfigValues(merged, notices, overriding);
     }
 
     private String text(ConfigKey key, ConfigType type) {

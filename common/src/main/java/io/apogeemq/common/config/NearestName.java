@@ -1,5 +1,6 @@
 package io.apogeemq.common.config;
 
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -23,6 +24,21 @@ public final class NearestName {
             }
         }
         return Optional.ofNullable(best);
+    }
+
+    /**
+     * Whether the word is surely a misspelling of the name: another case or punctuation, the same
+     * letters in another order, or one wrong letter in five and three at most.
+     */
+    static boolean isNearMiss(String word, String name) {
+        String typed = word.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
+        String meant = name.toLowerCase(Locale.ROOT);
+        int limit = Math.min(3, meant.length() / 5);
+        return Math.abs(typed.length() - meant.length()) <= limit
+                && (distance(typed, meant) <= limit
+                        || Arrays.equals(
+                                typed.chars().sorted().toArray(),
+                                meant.chars().sorted().toArray()));
     }
 
     /** Edit distance: the number of characters to insert, delete or change. */

@@ -151,9 +151,7 @@ final class PropertiesText {
                     || (c == ' ' && (isKey || isStart))
                     || (isKey && (c == '=' || c == ':' || c == '#' || c == '!'))) {
                 out.append('\\').append(c);
-            } else if (Character.isISOControl(c)
-                    || Character.getType(c) == Character.LINE_SEPARATOR
-                    || c > last) {
+            } else if (Character.isISOControl(c) || TypedLine.needsEscape(text, i) || c > last) {
                 out.append(unicode(c));
             } else {
                 out.append(c);

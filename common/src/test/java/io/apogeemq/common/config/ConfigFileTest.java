@@ -64,6 +64,16 @@ class ConfigFileTest {
         assertEquals(changed.entries(), ConfigFile.parse("f", changed.text()).entries());
     }
 
+    @Property(tries = 500)
+    void aSavedValueIsReadBackAsItWasMeant(
+            @ForAll("propertiesTexts") String before, @ForAll("keysAndValues") String part) {
+        String value = "a" + part + "\u00A0 // #b";
+
+        List<TypedLine> lines = ConfigFile.parse("f", before).with("key", value).typedLines();
+
+        assertEquals(value, lines.get(lines.size() - 1).entry().value());
+    }
+
     @Test
     void knowsTheLines() {
         List<ConfigFile.Entry> entries = ConfigFile.parse("broker.conf", SAMPLE).entries();
