@@ -23,6 +23,7 @@ import io.apogeemq.store.dispatch.DispatchThread;
 import io.apogeemq.store.dispatch.LogReplay;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.file.Misplaced;
+import io.apogeemq.store.file.PageCacheId;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.flush.FlushThread;
@@ -712,6 +713,16 @@ public final class MessageStore implements AutoCloseable {
         return opened.queues().find(topic, queueId).map(ConsumeQueue::minOffset).orElse(0L);
     }
 
+    /**
+     * Queue offset of the topic's first message in this queue. It is 0, except in a topic that was deleted
+     * and created again, as long as the log reaches back to the deletion.
+     */
+    public long firstOffset(String topic, int queueId) {
+        return opened.deletedTopics().isDeleted(topic, commitLog.minOffset())
+                ? minOffset(topic, queueId)
+                : 0;
+    }
+
     /** End offset of the queue as consumers see it; 0 if there is no such queue. */
     public long maxOffset(String topic, int queueId) {
         return opened.queues().find(topic, queueId).map(ConsumeQueue::maxOffset).orElse(0L);
@@ -941,6 +952,11 @@ public final class MessageStore implements AutoCloseable {
         return opened.mayHaveLostMessages();
     }
 
+    /** Whether the store was not closed cleanly before this start. */
+    public boolean hadCrashed() {
+        return opened.hadCrashed();
+    }
+
     /** Number of records read on start. */
     public long recordsScannedAtOpen() {
         return opened.recordsScanned();
@@ -998,7 +1014,8 @@ public final class MessageStore implements AutoCloseable {
             if (complete) {
                 checkpointThread.finish();
                 boolean isInFiles = !opened.queues().hasForceFailed();
-                registryWriter.recordAll(dispatched.value(), isInFiles ? files.bootId() : "");
+                registryWriter.recordAll(
+                        dispatched.value(), isInFiles ? PageCacheId.of(files, layout).text() : "");
                 opened.abortMarker().remove();
             }
             log.info("store closed clean={} logEnd={}", complete, commitLog.writtenOffset());

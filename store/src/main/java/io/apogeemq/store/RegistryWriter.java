@@ -139,9 +139,9 @@ final class RegistryWriter implements CheckpointThread.QueueLengths {
     /**
      * Records all queues on a clean stop: the whole log is dispatched.
      *
-     * @param bootId current boot of the machine; empty if the queue files may be incomplete
+     * @param pageCacheId of the current page cache; empty if the queue files may be incomplete
      */
-    void recordAll(long logEnd, String bootId) throws IOException {
+    void recordAll(long logEnd, String pageCacheId) throws IOException {
         lock.lock();
         try {
             List<Queue> numbers = new ArrayList<>();
@@ -152,18 +152,18 @@ final class RegistryWriter implements CheckpointThread.QueueLengths {
                 Optional<ConsumeQueue> found = queues.find(queue.topic(), queue.queueId());
                 all.add(found.isPresent() ? found.get().registered(queue.nextOffset()) : queue);
             }
-            write(logEnd, bootId, all);
+            write(logEnd, pageCacheId, all);
         } finally {
             lock.unlock();
         }
     }
 
-    private void write(long asOf, String bootId, List<Queue> all) throws IOException {
+    private void write(long asOf, String pageCacheId, List<Queue> all) throws IOException {
         List<QueueRegistry.Deleted> deleted = new ArrayList<>();
         deletedTopics
                 .snapshot()
                 .forEach((topic, below) -> deleted.add(new QueueRegistry.Deleted(topic, below)));
-        writtenBytes = registry.write(new QueueRegistry.Content(asOf, bootId, all, deleted));
+        writtenBytes = registry.write(new QueueRegistry.Content(asOf, pageCacheId, all, deleted));
         writtenBelow = asOf;
         withoutFiles = all.stream().filter(queue -> !queue.hasFiles()).toList();
     }

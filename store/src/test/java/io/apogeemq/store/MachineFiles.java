@@ -14,6 +14,7 @@ final class MachineFiles extends ForwardingFiles {
 
     private final ManualClock clock;
     private final String bootId;
+    private String mountId = "first-mount";
     private volatile Duration forceTime = Duration.ZERO;
     private volatile boolean forcesFail;
 
@@ -41,6 +42,17 @@ final class MachineFiles extends ForwardingFiles {
     @Override
     public String bootId() {
         return bootId;
+    }
+
+    /** The volume was mounted again. */
+    MachineFiles mountedAs(String id) {
+        mountId = id;
+        return this;
+    }
+
+    @Override
+    public String mountId(Path directory) {
+        return mountId;
     }
 
     @Override

@@ -7,13 +7,16 @@ import static io.apogeemq.store.StoreFixture.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.CapturedLog;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.store.dispatch.ArrivalListener;
+import io.apogeemq.store.file.ForwardingFiles;
 import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.recovery.ClosedStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -109,6 +112,38 @@ class UnforcedQueuesTest {
             assertWhole(store);
             append(store, "t", 0, "goes on");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"second-mount", ""})
+    void doesNotBelieveThemAfterTheVolumeWasMountedAgain(String mountId) throws IOException {
+        fillAndStop();
+        loseTheMiddleOf(QUEUES - 1);
+
+        try (MessageStore store =
+                open(config(root), new MachineFiles(clock, "first-boot").mountedAs(mountId))) {
+            assertEquals(QUEUES * MESSAGES - 1, store.recordsScannedAtOpen());
+            assertWhole(store);
+        }
+    }
+
+    @Test
+    void anInterruptedStartDoesNotHideTheRestartOfTheMachine() throws IOException {
+        fillAndStop();
+        StoreFiles rebooted = new MachineFiles(clock, "second-boot");
+        StoreFiles dying =
+                new ForwardingFiles(rebooted) {
+                    @Override
+                    public void forceDirectory(Path directory) throws IOException {
+                        if (exists(root.resolve("abort"))) {
+                            throw new IOException("killed");
+                        }
+                    }
+                };
+
+        assertThrows(StoreException.class, () -> open(config(root), dying));
+
+        assertTrue(new ClosedStore(config(root), rebooted).hadPowerCut());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.apogeemq.store.checkpoint;
 
+import io.apogeemq.store.file.PageCacheId;
 import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * cleanly.
  *
  * <pre>
- * text, one a line: process id, as the peer writes it; the life of the machine, if known
+ * text, one a line: process id, as the peer writes it; the {@link PageCacheId}, if known
  * </pre>
  */
 public final class AbortMarker {
@@ -33,8 +34,8 @@ public final class AbortMarker {
         return files.exists(path);
     }
 
-    /** Boot of the machine in which the file was written; empty if unknown. */
-    public String bootId() {
+    /** Page cache with which the file was written; empty if unknown. */
+    public String pageCacheId() {
         String text;
         try {
             text = files.read(path).map(b -> new String(b, StandardCharsets.US_ASCII)).orElse("");
@@ -47,8 +48,8 @@ public final class AbortMarker {
     }
 
     /** Creates the file, durably. */
-    public void put() throws IOException {
-        put(files.bootId());
+    public void put(PageCacheId cache) throws IOException {
+        put(cache.text());
     }
 
     /** The same, but the next start trusts nothing that was not flushed. */
@@ -56,8 +57,8 @@ public final class AbortMarker {
         put("");
     }
 
-    private void put(String bootId) throws IOException {
-        String text = ProcessHandle.current().pid() + "\n" + bootId;
+    private void put(String pageCacheId) throws IOException {
+        String text = ProcessHandle.current().pid() + "\n" + pageCacheId;
         try (StoreFile file = files.create(path)) {
             file.setLength(0);
             file.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII)), 0);

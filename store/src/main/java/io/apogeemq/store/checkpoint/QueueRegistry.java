@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * big-endian
  *   int64  mark "AMQueue3"
  *   int64  the entries counted below belong to records below this physical offset
- *   text   the life of the machine in which it was written; empty if nobody knows
+ *   text   the PageCacheId with which it was written; empty if nobody knows
  *   int32  number of queues; each:
  *            text   topic
  *            int32  queueId
@@ -111,12 +111,12 @@ public final class QueueRegistry {
      * Content of the registry.
      *
      * @param asOfPhysicalOffset the queue entries belong to records below
-     * @param bootId boot of the machine in which it was written; empty if unflushed queue files
+     * @param pageCacheId page cache with which it was written; empty if unflushed queue files
      *     can't be trusted
      */
     public record Content(
             long asOfPhysicalOffset,
-            String bootId,
+            String pageCacheId,
             List<Queue> queues,
             List<Deleted> deletedTopics) {
         public static final Content EMPTY = new Content(0, "", List.of(), List.of());
@@ -156,7 +156,7 @@ public final class QueueRegistry {
                                                     Math.min(d.belowPhysicalOffset(), end)))
                             .toList();
             if (asOfPhysicalOffset <= wholeBelow) {
-                return new Content(asOfPhysicalOffset, bootId, queues, deleted);
+                return new Content(asOfPhysicalOffset, pageCacheId, queues, deleted);
             }
             Set<String> names =
                     deletedTopics.stream().map(Deleted::topic).collect(Collectors.toSet());
@@ -214,7 +214,7 @@ public final class QueueRegistry {
         DataOutputStream out = new DataOutputStream(bytes);
         out.writeLong(MARK);
         out.writeLong(content.asOfPhysicalOffset());
-        writeText(out, content.bootId());
+        writeText(out, content.pageCacheId());
         out.writeInt(content.queues().size());
         for (Queue queue : content.queues()) {
             writeText(out, queue.topic());
@@ -256,7 +256,7 @@ public final class QueueRegistry {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         boolean isOld = in.readLong() == OLD_MARK;
         long asOf = in.readLong();
-        String bootId = readText(in);
+        String pageCacheId = readText(in);
         int queueCount = in.readInt();
         List<Queue> queues = new ArrayList<>();
         String topic = "";
@@ -280,7 +280,7 @@ public final class QueueRegistry {
         for (int i = 0; i < deletedCount; i++) {
             deleted.add(new Deleted(readText(in), in.readLong()));
         }
-        Content content = new Content(asOf, bootId, queues, deleted);
+        Content content = new Content(asOf, pageCacheId, queues, deleted);
         return isOld ? content.withoutLengths() : content;
     }
 

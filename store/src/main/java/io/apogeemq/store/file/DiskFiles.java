@@ -92,6 +92,11 @@ final class DiskFiles implements StoreFiles {
     }
 
     @Override
+    public String mountId(Path directory) {
+        return Mounts.idOf(directory);
+    }
+
+    @Override
     public void rename(Path from, Path to) throws IOException {
         small.rename(from, to);
     }

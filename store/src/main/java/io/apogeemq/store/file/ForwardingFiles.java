@@ -69,6 +69,11 @@ public abstract class ForwardingFiles implements StoreFiles {
     }
 
     @Override
+    public String mountId(Path directory) {
+        return files.mountId(directory);
+    }
+
+    @Override
     public Closeable lock(Path path) throws IOException {
         return files.lock(path);
     }

@@ -59,14 +59,26 @@ public interface StoreFiles extends DurableFiles {
     }
 
     /**
-     * Identifies the current boot of the machine: unflushed writes survive as long as it stays the
-     * same. Empty if unknown.
+     * Identifies the current boot of the machine. Empty if unknown.
      */
     default String bootId() {
         return "";
     }
 
-    /** Whether the machine is known not to have restarted since it had this {@link #bootId}. */
+    /**
+     * Identifies the current mount of a directory's file system within this boot: it differs after
+     * the volume was mounted again. Empty if unknown.
+     */
+    default String mountId(Path directory) {
+        return "";
+    }
+
+    /**
+     * Whether the machine is known not to have restarted since it had this {@link #bootId}.
+     *
+     * @deprecated that does not show that unflushed writes have survived; use {@link PageCacheId}
+     */
+    @Deprecated
     default boolean isSameBoot(String earlier) {
         return !earlier.isEmpty() && earlier.equals(bootId());
     }

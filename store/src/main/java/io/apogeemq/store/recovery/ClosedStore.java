@@ -11,6 +11,7 @@ import io.apogeemq.store.commitlog.LogWalk;
 import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.file.MappedFile;
 import io.apogeemq.store.file.Misplaced;
+import io.apogeemq.store.file.PageCacheId;
 import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
@@ -37,10 +38,10 @@ public final class ClosedStore {
         this.layout = new StoreLayout(config.rootDir(), config.commitLogDir());
     }
 
-    /** Whether the machine went down while this store was open. False for RocketMQ's stores. */
+    /** Whether the machine or a volume went down while this store was open. False for RocketMQ's stores. */
     public boolean hadPowerCut() throws IOException {
-        String bootId = new AbortMarker(files, layout.abortFile()).bootId();
-        return hasCrashed() && !files.isSameBoot(bootId);
+        String cache = new AbortMarker(files, layout.abortFile()).pageCacheId();
+        return hasCrashed() && !PageCacheId.of(files, layout).isSameAs(cache);
     }
 
     private boolean hasCrashed() throws IOException {

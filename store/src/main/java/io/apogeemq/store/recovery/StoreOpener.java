@@ -19,6 +19,7 @@ import io.apogeemq.store.dispatch.LogReplay;
 import io.apogeemq.store.file.MappedFile;
 import io.apogeemq.store.file.MappedFileQueue;
 import io.apogeemq.store.file.Misplaced;
+import io.apogeemq.store.file.PageCacheId;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.index.MessageIndex;
@@ -80,8 +81,9 @@ public final class StoreOpener {
      *
      * @param end where the log ends; everything before is dispatched
      * @param registered what the registry says that still holds
-     * @param mayHaveLostMessages whether the machine went down while the store was open, or the log ends before
+     * @param mayHaveLostMessages whether the machine or a volume went down while the store was open, or the log ends before
      *     what was on disk
+     * @param hadCrashed whether the store was not closed cleanly
      */
     public record Opened(
             MappedFileQueue segments,
@@ -97,7 +99,8 @@ public final class StoreOpener {
             AbortMarker abortMarker,
             DamageReport damage,
             long recordsScanned,
-            boolean mayHaveLostMessages) {
+            boolean mayHaveLostMessages,
+            boolean hadCrashed) {
 
         /** Derived stores other than the queues. */
         public List<DerivedStore> others() {
@@ -223,7 +226,8 @@ public final class StoreOpener {
                 before.abortMarker(),
                 before.damage(),
                 log.records(),
-                before.afterPowerCut() || before.damage().lostBytes() > 0);
+                before.afterPowerCut() || before.damage().lostBytes() > 0,
+                before.lastStop().crashed());
     }
 
     // ---- 1. how the store was left
@@ -249,9 +253,9 @@ public final class StoreOpener {
                                 damage)
                         .open();
         boolean crashed = abortMarker.isPresent();
-        String bootId = crashed ? abortMarker.bootId() : registered.bootId();
-        boolean sameBoot = files.isSameBoot(bootId);
-        Plan plan = plan(segments, found, registered, crashed, sameBoot);
+        String pageCacheId = crashed ? abortMarker.pageCacheId() : registered.pageCacheId();
+        boolean sameCache = PageCacheId.of(files, layout).isSameAs(pageCacheId);
+        Plan plan = plan(segments, found, registered, crashed, sameCache);
         LastStop lastStop =
                 new LastStop(
                         plan.isClean(),
@@ -260,10 +264,15 @@ public final class StoreOpener {
                         segments.first().firstOffset(),
                         plan.forcedBelow(),
                         plan.writtenBelow(),
-                        !sameBoot && !(plan.isClean() && isAllOnDisk(found)),
+                        !sameCache && !(plan.isClean() && isAllOnDisk(found)),
                         found.indexTimestamp());
         if (!crashed) {
-            abortMarker.put(); // files change from here on: an interrupted start counts as a crash
+            // Files change from here on: an interrupted start counts as a crash.
+            if (sameCache || !lastStop.mayHaveLost() || registered.queues().isEmpty()) {
+                abortMarker.put(PageCacheId.of(files, layout));
+            } else {
+                abortMarker.putAsAfterPowerCut(); // the queue files may still be torn
+            }
         }
         return new Before(
                 segments,
@@ -275,7 +284,7 @@ public final class StoreOpener {
                 damage,
                 plan,
                 lastStop,
-                crashed && !sameBoot);
+                crashed && !sameCache);
     }
 
     /**
@@ -320,7 +329,7 @@ public final class StoreOpener {
             StoreCheckpoint.Found found,
             QueueRegistry.Content registered,
             boolean crashed,
-            boolean sameBoot) {
+            boolean sameCache) {
         long lengthsKnownBelow = registered.asOfPhysicalOffset();
         long min = segments.first().firstOffset();
         boolean isCheckpointOutdated =
@@ -332,8 +341,8 @@ public final class StoreOpener {
             long logEnd = segments.last().endOffset();
             long known = Math.min(found.queuesOffset(), lengthsKnownBelow);
             long forced = Math.max(min, Math.min(known, logEnd));
-            // Data written but not flushed by a clean stop survives until the machine reboots.
-            boolean isInFiles = !crashed && sameBoot && lengthsKnownBelow == found.flushedOffset();
+            // Data written but not flushed by a clean stop survives as long as the page cache.
+            boolean isInFiles = !crashed && sameCache && lengthsKnownBelow == found.flushedOffset();
             long written =
                     isInFiles ? Math.max(forced, Math.min(lengthsKnownBelow, logEnd)) : forced;
             long flushed = Math.min(found.flushedOffset(), logEnd);
@@ -556,7 +565,7 @@ public final class StoreOpener {
                             known.deletedTopics());
             before.registry().write(registered);
         }
-        before.abortMarker().put();
+        before.abortMarker().put(PageCacheId.of(files, layout));
         return registered;
     }
 }

@@ -48,6 +48,7 @@ public final class SimulatedDisk implements StoreFiles {
     private final DirectBuffers buffers;
     private final SplittableRandom random;
     private final String bootId;
+    private final int mounts;
 
     private long operations;
     private long cutAt = NEVER;
@@ -61,11 +62,12 @@ public final class SimulatedDisk implements StoreFiles {
 
     /** An empty disk. */
     public SimulatedDisk(long seed) {
-        this(new SimulatedDirectory(), new DirectBuffers(), seed, "boot-" + seed);
+        this(new SimulatedDirectory(), new DirectBuffers(), seed, "boot-" + seed, 1);
     }
 
     private SimulatedDisk(
-            SimulatedDirectory root, DirectBuffers buffers, long seed, String bootId) {
+            SimulatedDirectory root, DirectBuffers buffers, long seed, String bootId, int mounts) {
+        this.mounts = mounts;
         this.bootId = bootId;
         this.root = root;
         this.buffers = buffers;
@@ -198,6 +200,11 @@ public final class SimulatedDisk implements StoreFiles {
         return afterPowerCut(seed, choice, choice.nextInt(6));
     }
 
+    /** The same loss without a reboot: the volume has failed and is mounted again. */
+    public SimulatedDisk afterRemount(long seed) {
+        return new SimulatedDisk(afterPowerCut(seed).root, buffers, seed, bootId, mounts + 1);
+    }
+
     /** The disk on which nothing is but what was forced or written back. */
     public SimulatedDisk afterPowerCutWithNothingElse() {
         return afterPowerCut(0, new SplittableRandom(0), 0);
@@ -207,7 +214,7 @@ public final class SimulatedDisk implements StoreFiles {
         double everywhere = choice.nextDouble();
         Map<Node, Node> done = new IdentityHashMap<>();
         SimulatedDirectory left = cut(root, choice, style, everywhere, done);
-        return new SimulatedDisk(left, buffers, seed, "boot-" + seed);
+        return new SimulatedDisk(left, buffers, seed, "boot-" + seed, 1);
     }
 
     private SimulatedDirectory cut(
@@ -257,7 +264,8 @@ public final class SimulatedDisk implements StoreFiles {
     /** The disk after the process was killed now: nothing is lost, nothing more is on disk. */
     public SimulatedDisk afterKill(long seed) {
         Map<Node, Node> done = new IdentityHashMap<>();
-        return new SimulatedDisk((SimulatedDirectory) copy(root, done), buffers, seed, bootId);
+        return new SimulatedDisk(
+                (SimulatedDirectory) copy(root, done), buffers, seed, bootId, mounts);
     }
 
     private Node copy(Node node, Map<Node, Node> done) {
@@ -389,6 +397,11 @@ public final class SimulatedDisk implements StoreFiles {
     @Override
     public String bootId() {
         return bootId;
+    }
+
+    @Override
+    public String mountId(Path directory) {
+        return "mount-" + mounts;
     }
 
     @Override
