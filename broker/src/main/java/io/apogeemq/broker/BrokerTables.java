@@ -9,6 +9,7 @@ import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.group.ProducerGroups;
 import io.apogeemq.broker.group.QueueLocks;
 import io.apogeemq.broker.group.RebalanceNotice;
+import io.apogeemq.broker.offset.AddedQueues;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.LogTruncation;
 import io.apogeemq.broker.offset.OffsetFile;
@@ -91,6 +92,9 @@ record BrokerTables(
                         new BrokerStats(config.identity().clusterName(), clock));
 
         topics.addListener(tables.new ForgetDeleted());
+        topics.addListener(
+                new AddedQueues(
+                        offsets, offsetFile, store, () -> files.exists(slaveMarker(config))));
         return tables;
     }
 

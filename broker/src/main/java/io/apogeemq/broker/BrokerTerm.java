@@ -24,6 +24,7 @@ import io.apogeemq.broker.group.QueueLockProcessor;
 import io.apogeemq.broker.group.ServerRebalance;
 import io.apogeemq.broker.group.TopicRoutes;
 import io.apogeemq.broker.group.UnusedGroups;
+import io.apogeemq.broker.offset.ClientOffsets;
 import io.apogeemq.broker.offset.LogTruncation;
 import io.apogeemq.broker.offset.OffsetProcessor;
 import io.apogeemq.broker.offset.OffsetReset;
@@ -272,7 +273,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                         tables.topics(),
                         config.identity().brokerName()),
                 new OffsetProcessor(
-                        tables.offsets(),
+                        new ClientOffsets(tables.offsets(), truncation, tables.consumers()),
                         truncation,
                         tables.groups(),
                         tables.topics(),
@@ -338,7 +339,9 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                         tables.groups(),
                         tables.topics(),
                         store,
-                        config.identity().brokerName()),
+                        config.identity().brokerName(),
+                        tables.consumers(),
+                        longPolls::wakeGroup),
                 new ClientRelay(
                         tables.consumers(),
                         tables.groups(),

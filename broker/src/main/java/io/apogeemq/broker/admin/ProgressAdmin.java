@@ -149,7 +149,10 @@ public final class ProgressAdmin {
             String group, TopicConfig topic, SortedMap<MessageQueue, QueueProgress> table) {
         for (int queueId = 0; queueId < topic.readQueueNums(); queueId++) {
             String name = topic.topicName();
-            long consumed = Math.max(offsets.committed(group, name, queueId), 0);
+            long consumed =
+                    Math.max(
+                            offsets.committed(group, name, queueId),
+                            store.firstOffset(name, queueId));
             long lastTimestamp =
                     consumed == 0 ? 0 : store.storeTimestamp(name, queueId, consumed - 1);
             table.put(

@@ -2,9 +2,11 @@ package io.apogeemq.broker.offset;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.broker.group.ConsumerMember;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
 import io.apogeemq.store.append.AppendRequest;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -21,11 +23,10 @@ import java.util.concurrent.ConcurrentMap;
  * The committed offsets by group, topic and queue: each is the offset of the first message that is
  * not consumed yet.
  *
- * <p>A commit never moves a group backwards, below zero, or beyond the end of the queue: a late
- * consumer can't rewind the one that took over its queue, and later messages are not skipped.
- * Administrators can go back with {@link #reset}.
+ * <p>{@link #commit} never moves a group backwards, below zero, or beyond the end of the queue.
+ * Clients go back through {@link ClientOffsets}, administrators with {@link #reset}.
  *
- * <p>Hot: {@link #commit}, {@link #committed}, {@link #recordPull} and {@link #redirect} cost two
+ * <p>Hot: {@link #commit}, {@link #committed} and {@link #recordPull} cost two
  * hash lookups and an array access, without lock or allocation.
  *
  * <p>Threads: safe for any thread. Call {@link #restore} before the broker serves.
@@ -73,12 +74,17 @@ public final class ConsumerOffsets {
 
     /** Commits an offset. Hot: most commits repeat the last one. */
     public CommitResult commit(String group, String topic, int queueId, long offset) {
+        return commit(group, topic, queueId, offset, QueuePosition.NO_CLIENT);
+    }
+
+    CommitResult commit(
+            String group, String topic, int queueId, long offset, SocketAddress client) {
         if (offset < 0 || queueId < 0 || queueId > AppendRequest.MAX_QUEUE_ID) {
             return CommitResult.REFUSED_NEGATIVE;
         }
         QueuePosition position = position(group, topic, queueId);
-        if (position != null && offset <= position.committed()) {
-            return position.commit(offset); // unchanged: the common case
+        if (position != null && offset == position.committed()) {
+            return position.commit(offset, client, false); // unchanged: the common case
         }
         if (offset > queueEnds.maxOffset(topic, queueId)) {
             return CommitResult.REFUSED_BEYOND_END;
@@ -86,7 +92,7 @@ public final class ConsumerOffsets {
         if (position == null) {
             position = topicPositions(group, topic).findOrAdd(queueId);
         }
-        CommitResult result = position.commit(offset);
+        CommitResult result = position.commit(offset, client, false);
         if (result == CommitResult.STORED) {
             noteChange();
         }
@@ -108,19 +114,21 @@ public final class ConsumerOffsets {
     }
 
     /**
-     * The offset where a consumer must continue because an administrator has reset the group, or
-     * {@link #NO_OFFSET}. Clients may commit their old offset for another ten seconds; such commits
-     * are ignored until one of them reads or commits exactly at the new offset. Hot.
+     * Resets the offset of a group in either direction. Clients may commit their old offset for another
+     * ten seconds; such commits are ignored until one of them reads or commits exactly at the new offset.
+     *
+     * @param broadcasting the members that must each follow the reset
      */
-    public long redirect(String group, String topic, int queueId, long offset) {
-        QueuePosition position = position(group, topic, queueId);
-        return position == null ? NO_OFFSET : position.redirect(offset);
-    }
-
-    /** Resets the offset of a group in either direction. */
-    public void reset(String group, String topic, int queueId, long offset) {
+    void reset(
+            String group,
+            String topic,
+            int queueId,
+            long offset,
+            Collection<ConsumerMember> broadcasting) {
         requireOffset(queueId, offset);
-        topicPositions(group, topic).findOrAdd(queueId).reset(offset);
+        topicPositions(group, topic)
+                .findOrAdd(queueId)
+                .reset(offset, new BroadcastReset(offset, broadcasting));
         noteChange();
     }
 
@@ -258,7 +266,8 @@ public final class ConsumerOffsets {
         }
     }
 
-    private QueuePosition position(String group, String topic, int queueId) {
+    /** The position, or null if the group has none in the queue. */
+    QueuePosition position(String group, String topic, int queueId) {
         ConcurrentMap<String, TopicPositions> topics = byGroup.get(group);
         TopicPositions positions = topics == null ? null : topics.get(topic);
         return positions == null ? null : positions.find(queueId);

@@ -18,7 +18,6 @@ import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.SearchOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.read.TimeBoundary;
 import java.time.Duration;
@@ -38,7 +37,7 @@ public final class OffsetProcessor {
     private static final Logger log = LoggerFactory.getLogger(OffsetProcessor.class);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
-    private final ConsumerOffsets offsets;
+    private final ClientOffsets offsets;
     private final LogTruncation truncation;
     private final GroupConfigs groups;
     private final TopicConfigs topics;
@@ -50,7 +49,7 @@ public final class OffsetProcessor {
      * @param executor for the rare queries that read a queue
      */
     public OffsetProcessor(
-            ConsumerOffsets offsets,
+            ClientOffsets offsets,
             LogTruncation truncation,
             GroupConfigs groups,
             TopicConfigs topics,
@@ -70,7 +69,11 @@ public final class OffsetProcessor {
     public void query(RemotingCommand request, Reply reply) {
         var header = QueryConsumerOffsetRequestHeader.read(request.fields());
         long committed =
-                offsets.committed(header.consumerGroup(), header.topic(), header.queueId());
+                offsets.query(
+                        header.consumerGroup(),
+                        header.topic(),
+                        header.queueId(),
+                        reply.connection());
         if (committed != ConsumerOffsets.NO_OFFSET) {
             answer(reply, committed);
         } else if (!header.setZeroIfNotFound()) {
@@ -88,7 +91,7 @@ public final class OffsetProcessor {
     }
 
     /**
-     * Start of a group without an offset: the end of an empty queue, or 0 if the first message
+     * Start of a group without an offset: the end of an empty queue, or its first message if that
      * still exists and is recent. Otherwise the client decides. If it also did so for an empty
      * queue, it would query the end in a second request and miss messages that arrive in between.
      */
@@ -96,8 +99,8 @@ public final class OffsetProcessor {
         long begin = store.minOffset(topic, queueId);
         if (begin == store.maxOffset(topic, queueId) && isQueue(topic, queueId)) {
             answer(reply, begin);
-        } else if (begin <= 0 && isFirstMessageYoung(topic, queueId)) {
-            answer(reply, 0);
+        } else if (begin == store.firstOffset(topic, queueId) && isYoung(topic, queueId, begin)) {
+            answer(reply, begin);
         } else {
             reply.fail(
                     ResponseCode.QUERY_NOT_FOUND,
@@ -109,8 +112,8 @@ public final class OffsetProcessor {
         return topics.find(topic).filter(config -> hasQueue(config, queueId)).isPresent();
     }
 
-    private boolean isFirstMessageYoung(String topic, int queueId) {
-        long first = store.physicalOffset(topic, queueId, 0);
+    private boolean isYoung(String topic, int queueId, long queueOffset) {
+        long first = store.physicalOffset(topic, queueId, queueOffset);
         return first != Long.MAX_VALUE && !store.isCold(first);
     }
 
@@ -138,16 +141,7 @@ public final class OffsetProcessor {
                             + "'");
             return;
         }
-        answer(reply, header, commit(header, reply.connection()));
-    }
-
-    private CommitResult commit(UpdateConsumerOffsetRequestHeader header, Connection connection) {
-        String group = header.consumerGroup();
-        int queueId = header.queueId();
-        long offset = header.commitOffset();
-        return truncation.isObsolete(group, header.topic(), queueId, offset, connection)
-                ? CommitResult.RESET_PENDING
-                : offsets.commit(group, header.topic(), queueId, offset);
+        answer(reply, header, offsets.commit(header, reply.connection(), reply.isWanted()));
     }
 
     private static boolean hasQueue(TopicConfig topic, int queueId) {
@@ -160,7 +154,9 @@ public final class OffsetProcessor {
             case STORED -> reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
             case STALE -> {
                 logStale(header);
-                reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+                reply.send(
+                        RemotingCommand.response(
+                                ResponseCode.SUCCESS, "another consumer has committed further"));
             }
             case RESET_PENDING ->
                     reply.send(
@@ -189,8 +185,8 @@ public final class OffsetProcessor {
         long suppressed = staleCommits.pass();
         if (suppressed != LogThrottle.SUPPRESSED) {
             log.info(
-                    "ignoring a commit below the group's offset; to go back, reset the offset with"
-                            + " mqadmin group={} topic={} queueId={} commit={} suppressed={}",
+                    "ignoring a late commit, another consumer has committed further"
+                            + " group={} topic={} queueId={} commit={} suppressed={}",
                     header.consumerGroup(),
                     header.topic(),
                     header.queueId(),

@@ -2,6 +2,8 @@ package io.apogeemq.broker.offset;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.broker.group.ConsumerGroup;
+import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.topic.MessageQueue;
@@ -14,14 +16,16 @@ import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.read.TimeBoundary;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * INVOKE_BROKER_TO_RESET_OFFSET (222): resets a group to a time or an offset. The new offsets apply
- * at once; connected consumers learn of them by their next pull, and no consumer needs to be
+ * at once; connected consumers learn of them by their waiting or next pull, and no consumer needs to be
  * connected.
  *
  * <p>Threads: the admin executor; the offsets are durable when the request is answered.
@@ -36,20 +40,27 @@ public final class OffsetReset {
     private final TopicConfigs topics;
     private final MessageStore store;
     private final String brokerName;
+    private final ConsumerGroups consumers;
+    private final BiConsumer<String, String> wakePulls;
 
+    /** @param wakePulls ends the waiting pulls of a group in a topic */
     public OffsetReset(
             ConsumerOffsets offsets,
             OffsetFile file,
             GroupConfigs groups,
             TopicConfigs topics,
             MessageStore store,
-            String brokerName) {
+            String brokerName,
+            ConsumerGroups consumers,
+            BiConsumer<String, String> wakePulls) {
         this.offsets = requireNonNull(offsets, "offsets");
         this.file = requireNonNull(file, "file");
         this.groups = requireNonNull(groups, "groups");
         this.topics = requireNonNull(topics, "topics");
         this.store = requireNonNull(store, "store");
         this.brokerName = requireNonNull(brokerName, "brokerName");
+        this.consumers = requireNonNull(consumers, "consumers");
+        this.wakePulls = requireNonNull(wakePulls, "wakePulls");
     }
 
     /** Handles the request; the answer has the new offset of each queue. */
@@ -75,6 +86,7 @@ public final class OffsetReset {
                                         new MessageQueue(header.topic(), brokerName, queueId),
                                         move(header, queueId, target)));
         file.writeIfChanged();
+        wakePulls.accept(header.group(), header.topic());
         log.info(
                 "offsets reset by an administrator group={} topic={} peer={} offsets={}",
                 header.group(),
@@ -143,11 +155,21 @@ public final class OffsetReset {
 
     /** Without force a group can only go back; returns its new offset. */
     private long move(ResetOffsetRequestHeader header, int queueId, long target) {
-        long now = offsets.committed(header.group(), header.topic(), queueId);
+        ConsumerGroup group = consumers.find(header.group());
+        // What a broadcasting group has here is an earlier reset, not its progress.
+        long now =
+                group.isBroadcasting()
+                        ? ConsumerOffsets.NO_OFFSET
+                        : offsets.committed(header.group(), header.topic(), queueId);
         if (!header.force() && now != ConsumerOffsets.NO_OFFSET && target > now) {
             return now;
         }
-        offsets.reset(header.group(), header.topic(), queueId, target);
+        offsets.reset(
+                header.group(),
+                header.topic(),
+                queueId,
+                target,
+                group.isBroadcasting() ? group.members() : List.of());
         return target;
     }
 }

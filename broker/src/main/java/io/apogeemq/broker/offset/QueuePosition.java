@@ -2,14 +2,19 @@ package io.apogeemq.broker.offset;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 
 /**
  * The offsets of one group in one queue: committed, last pulled, and the target of a reset that consumers
  * have not followed yet.
  *
- * <p>Threads: safe for any thread. {@code committed} only grows, except by {@link #reset}.
+ * <p>Threads: safe for any thread.
  */
 final class QueuePosition {
+    /** In place of a client's address. */
+    static final SocketAddress NO_CLIENT = InetSocketAddress.createUnresolved("none", 0);
+
     private static final VarHandle COMMITTED;
     private static final VarHandle PENDING_RESET;
 
@@ -26,6 +31,9 @@ final class QueuePosition {
     private volatile long committed = ConsumerOffsets.NO_OFFSET;
     private volatile long pendingReset = ConsumerOffsets.NO_OFFSET;
     private volatile long pulled = ConsumerOffsets.NO_OFFSET;
+    private volatile BroadcastReset broadcastReset = BroadcastReset.NONE;
+    private volatile SocketAddress committer = NO_CLIENT; // the last to commit the current offset
+    private volatile SocketAddress reader = NO_CLIENT; // the last to read, or to move the offset
 
     long committed() {
         return committed;
@@ -39,21 +47,42 @@ final class QueuePosition {
         pulled = nextOffset;
     }
 
+    BroadcastReset broadcastReset() {
+        return broadcastReset;
+    }
+
+    void readBy(SocketAddress client) {
+        if (reader != client) { // a read is cheaper than a write
+            reader = client;
+        }
+    }
+
+    /** Whether no other client has overtaken this one. */
+    boolean isHeldBy(SocketAddress client) {
+        return client.equals(committer) || client.equals(reader);
+    }
+
     /**
-     * Commits forward only; while a reset is pending only to its target. The order of reads
+     * Commits an offset; while a reset is pending only to its target. The order of reads
      * matters: a reset after the check changes {@code committed} and makes the compare-and-set
      * fail.
      */
-    CommitResult commit(long offset) {
+    CommitResult commit(long offset, SocketAddress client, boolean mayGoBack) {
         while (true) {
             long now = committed;
             if (redirect(offset) != ConsumerOffsets.NO_OFFSET) {
                 return CommitResult.RESET_PENDING;
             }
-            if (offset <= now) {
-                return offset == now ? CommitResult.STORED : CommitResult.STALE;
+            if (offset < now && !mayGoBack) {
+                return CommitResult.STALE;
             }
-            if (COMMITTED.compareAndSet(this, now, offset)) {
+            if (offset == now || COMMITTED.compareAndSet(this, now, offset)) {
+                if (committer != client) {
+                    committer = client;
+                }
+                if (offset != now) {
+                    readBy(client);
+                }
                 return CommitResult.STORED;
             }
         }
@@ -65,7 +94,8 @@ final class QueuePosition {
     }
 
     /** Resets the offset; consumers are redirected until one reads or commits exactly there. */
-    void reset(long offset) {
+    void reset(long offset, BroadcastReset ofMembers) {
+        broadcastReset = ofMembers;
         pendingReset = offset;
         committed = offset;
         pulled = ConsumerOffsets.NO_OFFSET;

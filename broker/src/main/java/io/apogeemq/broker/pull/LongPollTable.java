@@ -26,13 +26,13 @@ import java.util.function.Consumer;
  * places: one takes half of all at most.
  *
  * <p>Threads: {@link #onArrival} on the dispatch thread; {@link #park} and {@link #connectionClosed} on
- * the connection's io thread; {@link #close} on any.
+ * the connection's io thread; {@link #wakeGroup} and {@link #close} on any.
  */
 public final class LongPollTable implements ArrivalListener, TopicChangeListener, AutoCloseable {
     /** Callbacks of a waiting pull. */
     interface Continuation {
-        /** Whether a message exists at the requested offset by now. */
-        boolean hasArrived(Pull pull);
+        /** Whether a message exists at the requested offset by now, or the group was reset. */
+        boolean hasAnswer(Pull pull);
 
         /**
          * Called on the connection's io thread, when the wait is over or a message arrived that the
@@ -121,10 +121,10 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
                         .ioThread()
                         .schedule(() -> expire(parked), longest.toNanos(), TimeUnit.NANOSECONDS));
         list.add(parked);
-        // A message that became visible before this pull was listed has woken nobody.
+        // A message or a reset that came before this pull was listed has woken nobody.
         if (closed) {
             expire(parked);
-        } else if (continuation.hasArrived(pull)) {
+        } else if (continuation.hasAnswer(pull)) {
             onIoThreads(List.of(parked), this::wake);
         } else if (!connection.isOpen()) {
             abandon(parked);
@@ -142,6 +142,16 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
         WaitList list = waits == null ? null : waits.find(queueId);
         if (list != null) {
             onIoThreads(list.takeWokenBy(queueOffset, tagsCode), this::wake);
+        }
+    }
+
+    /** Ends the waits of a group in a topic, after its offsets were reset. */
+    public void wakeGroup(String group, String topic) {
+        TopicWaits waits = byTopic.get(topic);
+        for (WaitList list : waits == null ? NO_QUEUES : waits.queues) {
+            if (list != null) {
+                onIoThreads(list.ofGroup(group), this::expire);
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.filter.FilterTable;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupConfigs;
+import io.apogeemq.broker.offset.ClientOffsets;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.LogTruncation;
 import io.apogeemq.broker.stats.BrokerStats;
@@ -18,7 +19,6 @@ import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.read.EntryFilter;
@@ -51,6 +51,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     private volatile PullConfig config; // written by: admin
     private final MessageStore store;
     private final ConsumerOffsets offsets;
+    private final ClientOffsets clients;
     private final LogTruncation truncation;
     private final BrokerStats stats;
     private final PullChecks checks;
@@ -86,6 +87,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         this.store = store;
         this.offsets = tables.offsets();
         this.truncation = tables.truncation();
+        this.clients = new ClientOffsets(offsets, truncation, tables.consumers());
         this.stats = tables.stats();
         this.longPolls = longPolls;
         this.coldRead = coldRead;
@@ -118,9 +120,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
             putOff(pull); // the consumer has read further at the master
             return;
         }
-        if (PullSysFlag.has(header.sysFlag(), PullSysFlag.COMMIT_OFFSET)) {
-            commit(header, reply.connection());
-        }
+        clients.onPull(header, reply.connection());
         if (!isRedirected(pull)) {
             read(pull, true);
         }
@@ -142,15 +142,6 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
                         TimeUnit.MILLISECONDS);
     }
 
-    private void commit(PullMessageRequestHeader header, Connection connection) {
-        String group = header.consumerGroup();
-        String topic = header.topic();
-        long offset = header.commitOffset();
-        if (!truncation.isObsolete(group, topic, header.queueId(), offset, connection)) {
-            offsets.commit(group, topic, header.queueId(), offset);
-        }
-    }
-
     private Pull admitted(
             PullMessageRequestHeader header, PullChecks.Admitted admitted, Reply reply) {
         ReadRequest read =
@@ -170,7 +161,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         String topic = pull.header().topic();
         int queueId = pull.header().queueId();
         long offset = pull.header().queueOffset();
-        long target = offsets.redirect(group, topic, queueId, offset);
+        long target = resetTarget(pull);
         if (target == ConsumerOffsets.NO_OFFSET) {
             target = truncation.redirect(group, topic, queueId, offset, pull.reply().connection());
         }
@@ -185,6 +176,16 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
                                 store.minOffset(topic, queueId),
                                 store.maxOffset(topic, queueId)));
         return true;
+    }
+
+    private long resetTarget(Pull pull) {
+        ReadRequest read = pull.read();
+        return clients.resetTarget(
+                pull.header().consumerGroup(),
+                read.topic(),
+                read.queueId(),
+                read.queueOffset(),
+                pull.reply().connection());
     }
 
     private void read(Pull pull, boolean mayWait) {
@@ -320,9 +321,10 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     }
 
     @Override
-    public boolean hasArrived(Pull pull) {
+    public boolean hasAnswer(Pull pull) {
         ReadRequest read = pull.read();
-        return store.maxOffset(read.topic(), read.queueId()) > read.queueOffset();
+        return store.maxOffset(read.topic(), read.queueId()) > read.queueOffset()
+                || resetTarget(pull) != ConsumerOffsets.NO_OFFSET;
     }
 
     @Override
@@ -330,6 +332,9 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         Pull pull = waited;
         try {
             EntryFilter filter = checks.currentFilter(waited);
+            if (isRedirected(waited)) {
+                return;
+            }
             if (filter != waited.read().filter()) {
                 pull = waited.with(waited.read().queueOffset(), filter);
             }

@@ -43,6 +43,13 @@ final class WaitList {
         return woken;
     }
 
+    /** The pulls of a group; they stay listed. */
+    synchronized List<ParkedPull> ofGroup(String group) {
+        return waiting.stream()
+                .filter(parked -> parked.pull().header().consumerGroup().equals(group))
+                .toList();
+    }
+
     /** Removes all pulls. */
     synchronized List<ParkedPull> takeAll() {
         List<ParkedPull> all = List.copyOf(waiting);

@@ -60,13 +60,13 @@ class ConsumerOffsetsTest {
     void ignoresOtherCommitsUntilAConsumerFollowsTheReset() {
         offsets.commit("G", "T", 0, 500);
 
-        offsets.reset("G", "T", 0, 100);
+        offsets.reset("G", "T", 0, 100, List.of());
 
         assertEquals(CommitResult.RESET_PENDING, offsets.commit("G", "T", 0, 600));
-        assertEquals(100, offsets.redirect("G", "T", 0, 500));
+        assertEquals(100, offsets.position("G", "T", 0).redirect(500));
         assertEquals(CommitResult.RESET_PENDING, offsets.commit("G", "T", 0, 600));
         assertEquals(100, offsets.committed("G", "T", 0));
-        assertEquals(ConsumerOffsets.NO_OFFSET, offsets.redirect("G", "T", 0, 100));
+        assertEquals(ConsumerOffsets.NO_OFFSET, offsets.position("G", "T", 0).redirect(100));
         assertEquals(CommitResult.STORED, offsets.commit("G", "T", 0, 101));
     }
 
@@ -74,11 +74,11 @@ class ConsumerOffsetsTest {
     @Test
     void aCommitAtTheTargetCompletesAReset() {
         offsets.commit("G", "T", 0, 500);
-        offsets.reset("G", "T", 0, 100);
+        offsets.reset("G", "T", 0, 100, List.of());
 
         assertEquals(CommitResult.STORED, offsets.commit("G", "T", 0, 100));
 
-        assertEquals(ConsumerOffsets.NO_OFFSET, offsets.redirect("G", "T", 0, 101));
+        assertEquals(ConsumerOffsets.NO_OFFSET, offsets.position("G", "T", 0).redirect(101));
         assertEquals(CommitResult.STORED, offsets.commit("G", "T", 0, 101));
     }
 
@@ -175,8 +175,8 @@ class ConsumerOffsetsTest {
             String key = step.group + step.queueId;
             if (step.isReset) {
                 long target = Math.abs(step.offset);
-                tested.reset(step.group, "T", step.queueId, target);
-                tested.redirect(step.group, "T", step.queueId, target);
+                tested.reset(step.group, "T", step.queueId, target, List.of());
+                tested.position(step.group, "T", step.queueId).redirect(target);
                 model.put(key, target);
             } else {
                 tested.commit(step.group, "T", step.queueId, step.offset);

@@ -86,7 +86,7 @@ class OffsetRequestsTest {
         assertEquals(ResponseCode.INVALID_PARAMETER, commit("T", 0, -5).code());
         assertEquals(ResponseCode.INVALID_PARAMETER, commit("T", 77, 0).code());
 
-        assertEquals(2, query("T", 0, true).number("offset"));
+        assertEquals(1, query("T", 0, true).number("offset"));
     }
 
     @Test

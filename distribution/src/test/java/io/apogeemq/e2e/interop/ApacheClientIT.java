@@ -132,6 +132,9 @@ class ApacheClientIT {
                 "send-new-topic",
                 "lite-assign",
                 "lite-successor",
+                "lite-rewind",
+                "tool-rewind",
+                "topic-recreated",
                 "push-successor",
                 "retry-dead",
                 "retry-orderly",
@@ -145,6 +148,15 @@ class ApacheClientIT {
                 "sql-changed"
             })
     void clientsComeAndGo(String scenario) {
+        witness.play(scenario);
+    }
+
+    /** 4.9 clients pause for up to 30 s after a reset. Apache's broker tells only one member. */
+    @Order(3)
+    @ParameterizedTest
+    @ValueSource(strings = {"reset-idle", "reset-broadcast"})
+    void runningConsumersFollowAReset(String scenario) {
+        assumeTrue(peer == Peer.ROCKETMQ_5 && servers instanceof OurServers);
         witness.play(scenario);
     }
 

@@ -429,6 +429,7 @@ abstract class OurClientScenarios extends BatchScenarios {
 
         consumer.assign(List.of(queue));
         assertEquals(range(0, end), poll(consumer, (int) end));
+        consumer.commit();
         consumer.seek(queue, end - 3);
         assertEquals(range(end - 3, end), poll(consumer, 3));
         consumer.seekToBegin(queue);

@@ -41,11 +41,7 @@ final class Bench {
     private int heartbeatMillis = INTERVAL_MILLIS;
     private int pollMillis = INTERVAL_MILLIS;
 
-    Bench(
-            String scenario,
-            String nameServers,
-            BufferedReader input,
-            Deque<Runnable> shutdowns) {
+    Bench(String scenario, String nameServers, BufferedReader input, Deque<Runnable> shutdowns) {
         this.scenario = scenario;
         this.nameServers = nameServers;
         this.input = input;
@@ -131,6 +127,16 @@ final class Bench {
         } catch (Exception e) {
             throw new IllegalStateException("route of topic '" + topic + "' cannot be read", e);
         }
+    }
+
+    /** A started administration client with connections of its own. */
+    DefaultMQAdminExt admin() throws MQClientException {
+        DefaultMQAdminExt admin = new DefaultMQAdminExt(SEND_TIMEOUT_MILLIS);
+        configure(admin);
+        admin.setInstanceName(ownInstance());
+        admin.start();
+        shutdowns.push(admin::shutdown);
+        return admin;
     }
 
     String nameServers() {

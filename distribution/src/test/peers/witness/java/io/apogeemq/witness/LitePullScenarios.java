@@ -32,7 +32,9 @@ final class LitePullScenarios {
 
         consumer.assign(Set.of(queue));
         // An acknowledged message is visible soon, and seeking beyond what is visible is refused.
-        Expect.soon(() -> maxOffset(producer, queue) == end, () -> "end: " + maxOffset(producer, queue));
+        Expect.soon(
+                () -> maxOffset(producer, queue) == end,
+                () -> "end: " + maxOffset(producer, queue));
         consumer.seek(queue, end - 3);
         Expect.equal(range(end - 3, end), poll(consumer, 3), "offsets after seeking forward");
         consumer.seekToBegin(queue);
@@ -118,6 +120,15 @@ final class LitePullScenarios {
 
     /** A consumer with queues chosen by hand goes on at what its predecessor has committed. */
     static String successor(Bench bench) throws Exception {
+        return handOver(bench, false);
+    }
+
+    /** The same if the predecessor had committed more, and went back. */
+    static String rewind(Bench bench) throws Exception {
+        return handOver(bench, true);
+    }
+
+    private static String handOver(Bench bench, boolean goesBack) throws Exception {
         String topic = bench.newTopic(QUEUES);
         String group = bench.name("group");
         PushScenarios.send(bench.producer(), topic, 0, MESSAGES);
@@ -128,6 +139,11 @@ final class LitePullScenarios {
         MessageQueue queue = firstQueue(consumer, topic);
         consumer.assign(Set.of(queue));
         Expect.equal(range(0, end), poll(consumer, (int) end), "offsets from the beginning");
+        if (goesBack) {
+            commit(consumer, queue, end);
+            consumer.seek(queue, 2);
+            Expect.equal(range(2, end), poll(consumer, (int) end - 2), "offsets after seeking");
+        }
         commit(consumer, queue, 7);
         awaitCommitted(consumer, Map.of(queue, 7L));
         consumer.shutdown();

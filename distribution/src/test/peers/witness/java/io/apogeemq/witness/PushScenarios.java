@@ -142,7 +142,7 @@ final class PushScenarios {
         return "messages=" + MESSAGES + " members=" + inboxes.size();
     }
 
-    private static <E extends Enum<E>> E named(E another, String name) {
+    static <E extends Enum<E>> E named(E another, String name) {
         return Enum.valueOf(another.getDeclaringClass(), name);
     }
 
@@ -167,7 +167,7 @@ final class PushScenarios {
         return "messages=" + MESSAGES + " wanted=" + wanted.size();
     }
 
-    private static MessageListenerConcurrently into(Inbox inbox) {
+    static MessageListenerConcurrently into(Inbox inbox) {
         return (messages, context) -> {
             inbox.addAll(messages);
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;

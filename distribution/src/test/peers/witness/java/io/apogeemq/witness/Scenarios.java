@@ -25,6 +25,11 @@ final class Scenarios {
         BY_NAME.put("lite-assign", LitePullScenarios::assign);
         BY_NAME.put("lite-subscribe", LitePullScenarios::subscribe);
         BY_NAME.put("lite-successor", LitePullScenarios::successor);
+        BY_NAME.put("lite-rewind", LitePullScenarios::rewind);
+        BY_NAME.put("tool-rewind", OffsetScenarios::toolRewinds);
+        BY_NAME.put("topic-recreated", OffsetScenarios::recreatedTopic);
+        BY_NAME.put("reset-idle", OffsetScenarios::resetIdle);
+        BY_NAME.put("reset-broadcast", OffsetScenarios::resetBroadcast);
         BY_NAME.put("sql-push", SqlScenarios::push);
         BY_NAME.put("sql-lite", SqlScenarios::lite);
         BY_NAME.put("sql-pull", SqlScenarios::pull);
