@@ -127,7 +127,10 @@ record BrokerTables(
                         config.isMaster() && mayBeShort,
                         clock);
         noteRole(config, files);
-        return truncation;
+        // An elected master shows consumers only what its in-sync replicas have.
+        boolean showsUnflushed =
+                config.isMaster() && !leadership.isElected() && !config.store().flush().isSync();
+        return showsUnflushed && store.hadCrashed() ? truncation.afterCrash(store) : truncation;
     }
 
     /**

@@ -37,8 +37,9 @@ import org.slf4j.LoggerFactory;
  * offset query. Otherwise it is redirected to the committed offset of its group, and its commits
  * are ignored until it follows. Clients without commits are watched for an hour only.
  *
- * <p>After a clean stop, or if only the process died, nothing is lost and this costs one volatile
- * read.
+ * <p>If only the process seems to have died, the watch lasts for the few minutes in which running
+ * consumers come back: nothing proves that the kernel has kept all pages, or that the files are no
+ * snapshot. After a clean stop this costs one volatile read.
  *
  * <p>Threads: safe for any thread, no locks.
  */
@@ -46,6 +47,7 @@ public final class LogTruncation {
     private static final Logger log = LoggerFactory.getLogger(LogTruncation.class);
 
     private static final Duration WATCH_TIME = Duration.ofDays(1);
+    private static final Duration CRASH_WATCH_TIME = Duration.ofMinutes(5);
 
     /** Of clients that commit nothing. One that restarts later would get all messages since the cut again. */
     private static final Duration UNCOMMITTED_WATCH_TIME = Duration.ofHours(1);
@@ -78,6 +80,7 @@ public final class LogTruncation {
     private final ConsumerGroups consumers;
     private final Clock clock;
     private final long startNanos;
+    private final Duration watchTime;
     private final LogThrottle redirects;
 
     /** The readers that may continue, with their offsets. */
@@ -87,12 +90,13 @@ public final class LogTruncation {
     private volatile boolean isWatching;
 
     LogTruncation(
-            boolean isWatching,
+            Duration watchTime,
             Map<String, SortedMap<Integer, Long>> ends,
             ConsumerOffsets offsets,
             ConsumerGroups consumers,
             Clock clock) {
-        this.isWatching = isWatching;
+        this.watchTime = watchTime;
+        this.isWatching = !watchTime.isZero();
         this.ends = ends;
         this.offsets = requireNonNull(offsets, "offsets");
         this.consumers = requireNonNull(consumers, "consumers");
@@ -128,11 +132,23 @@ public final class LogTruncation {
                         .map(ConsumerOffsetTable::offsetTable);
         if (!mayBeShort) {
             return new LogTruncation(
-                    earlier.isPresent(), earlier.orElse(Map.of()), offsets, consumers, clock);
+                    earlier.isPresent() ? WATCH_TIME : Duration.ZERO,
+                    earlier.orElse(Map.of()),
+                    offsets,
+                    consumers,
+                    clock);
         }
         Map<String, SortedMap<Integer, Long>> ends = ends(store, earlier);
         write(file, ends, clock);
-        return new LogTruncation(true, ends, offsets, consumers, clock);
+        return new LogTruncation(WATCH_TIME, ends, offsets, consumers, clock);
+    }
+
+    /** This watch, or a short one if there is none: for a crash under ASYNC_FLUSH without a sign of loss. */
+    public LogTruncation afterCrash(MessageStore store) {
+        return isWatching
+                ? this
+                : new LogTruncation(
+                        CRASH_WATCH_TIME, ends(store, Optional.empty()), offsets, consumers, clock);
     }
 
     /** The clock may be wrong after a power cut, in either direction. */
@@ -230,7 +246,7 @@ public final class LogTruncation {
             return false;
         }
         long end = end(ends, topic, queueId);
-        return offset > end
+        return offset > Math.max(end, offsets.committed(group, topic, queueId))
                 && offset <= end + MAX_LOST
                 && !wasAnswered(topic, queueId, offset, connection)
                 && !isKnown(
@@ -250,9 +266,9 @@ public final class LogTruncation {
         return answer != null && answer == offset;
     }
 
-    /** Stops watching after a day. */
+    /** Stops watching when the time is over. */
     public void expire() {
-        if (isWatching && isOver(WATCH_TIME)) {
+        if (isWatching && isOver(watchTime)) {
             endWatch();
         }
     }

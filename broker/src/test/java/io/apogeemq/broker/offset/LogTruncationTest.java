@@ -11,6 +11,8 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.StoreFixture;
 import io.apogeemq.store.file.ForwardingFiles;
 import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
@@ -121,10 +123,30 @@ class LogTruncationTest {
         }
     }
 
+    /** The kernel drops pages that it can't write, and a snapshot lacks what came after it. */
+    @Test
+    void redirectsAfterACrashThoughBootAndMountAreTheSame() throws IOException {
+        try (BrokerFixture broker = comeBack(StoreFiles.onDisk())) {
+            assertEquals(ResponseCode.PULL_OFFSET_MOVED, broker.pull("T", 0, REACHED).code());
+        }
+    }
+
     @Test
     void redirectsNobodyWhenOnlyTheProcessDied() throws IOException {
         try (BrokerFixture broker = comeBack(StoreFiles.onDisk())) {
+            assertEquals(END - LEFT, broker.pull("T", 0, LEFT).messages().size());
             assertEquals(END - REACHED, broker.pull("T", 0, REACHED).messages().size());
+        }
+    }
+
+    @Test
+    void letsAToolMoveAGroupBack() throws IOException {
+        try (BrokerFixture broker = comeBack(new NextBoot())) {
+            commit(broker, broker.maxOffset("T", 0));
+
+            commit(broker, REACHED);
+
+            assertEquals(REACHED, committed(broker));
         }
     }
 
@@ -161,9 +183,29 @@ class LogTruncationTest {
                 truncation.redirect("CG", "T", 0, REACHED, new FakeConnection(2)));
     }
 
+    @Test
+    void watchesForMinutesOnlyAfterACrash() {
+        ManualClock clock = new ManualClock();
+        try (MessageStore store = StoreFixture.open(StoreFixture.config(after))) {
+            LogTruncation truncation = ofAnEmptyLog(Duration.ZERO, clock).afterCrash(store);
+            FakeConnection client = new FakeConnection(1);
+            assertEquals(0, truncation.redirect("CG", "T", 0, REACHED, client));
+
+            clock.advanceMillis(Duration.ofMinutes(5).toMillis());
+            truncation.expire();
+
+            assertEquals(
+                    ConsumerOffsets.NO_OFFSET, truncation.redirect("CG", "T", 0, REACHED, client));
+        }
+    }
+
     private static LogTruncation ofAnEmptyLog(ManualClock clock) {
+        return ofAnEmptyLog(Duration.ofDays(1), clock);
+    }
+
+    private static LogTruncation ofAnEmptyLog(Duration watchTime, ManualClock clock) {
         return new LogTruncation(
-                true,
+                watchTime,
                 Map.of(),
                 new ConsumerOffsets((topic, queueId) -> END),
                 new ConsumerGroups(Duration.ofMinutes(2), clock, group -> {}),

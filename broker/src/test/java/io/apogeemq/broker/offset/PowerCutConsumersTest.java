@@ -38,8 +38,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Consumers during power cuts of an ASYNC_FLUSH broker on a simulated disk. Two clients of a group
@@ -69,12 +70,13 @@ class PowerCutConsumersTest {
         return new RetentionConfig(hour, Set.of(), hour, 0.9, 0.9, 0.9, false, 1, Duration.ZERO, 0);
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
     @Timeout(60)
-    void processEverythingThatIsInTheLog() throws IOException {
+    void processEverythingThatIsInTheLog(boolean reboots) throws IOException {
         for (int seed = 1; seed <= SEEDS; seed++) {
             Scenario scenario = new Scenario(seed);
-            assertEquals(List.of(), scenario.play(), "never processed, seed " + seed);
+            assertEquals(List.of(), scenario.play(reboots), "never processed, seed " + seed);
         }
     }
 
@@ -123,11 +125,12 @@ class PowerCutConsumersTest {
         }
 
         /** Returns the messages in the log that nobody has processed. */
-        List<Integer> play() {
+        List<Integer> play(boolean reboots) {
             for (int cut = 0; cut < POWER_CUTS; cut++) {
                 takeSteps();
                 disk.cutPower();
-                disk = disk.afterPowerCut(random.nextLong());
+                long seed = random.nextLong();
+                disk = reboots ? disk.afterPowerCut(seed) : disk.afterRemount(seed);
                 start();
             }
             takeSteps();
