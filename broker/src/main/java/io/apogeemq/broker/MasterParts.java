@@ -33,7 +33,6 @@ final class MasterParts implements AutoCloseable {
     private final Executor admin;
     private final Executor coldRead;
     private final Clock clock;
-    private final Replication replication;
     private final AckPolicy ackPolicy;
     private final Deliveries deliveries;
     private final Optional<LockJournal> lockJournal; // if elected
@@ -54,7 +53,6 @@ final class MasterParts implements AutoCloseable {
         this.clock = machine.clock();
         this.admin = admin;
         this.coldRead = coldRead;
-        this.replication = replication;
         this.ackPolicy =
                 new AckPolicy(
                         config.send(), store.confirmed(), replication.replicas(), scheduler, clock);
@@ -85,7 +83,6 @@ final class MasterParts implements AutoCloseable {
                         deliveries.transactions().open(),
                         deliveries.timers()::count,
                         ackPolicy,
-                        replication.replicas(),
                         admin,
                         clock);
         tables.live()
@@ -106,11 +103,12 @@ final class MasterParts implements AutoCloseable {
                         tables.consumers(),
                         tables.offsets(),
                         tables.live(),
-                        ackPolicy,
+                        ackPolicy.withinClientPatience(),
                         coldRead,
                         clock),
                 new RecallProcessor(
                         store,
+                        ackPolicy,
                         deliveries.timers(),
                         config.identity(),
                         config.send().regionId(),
@@ -124,7 +122,8 @@ final class MasterParts implements AutoCloseable {
                 deliveries.transactions().processor(),
                 new TimerAdmin(store, deliveries.timers(), config.identity().brokerName()),
                 deliveries.transactions().admin(),
-                new RedriveProcessor(deliveries.redrives()),
+                new RedriveProcessor(
+                        deliveries.redrives(), store, ackPolicy.withinClientPatience()),
                 tables.forReplicas(store, deliveries::progress, deliveries.timers()::delivered));
     }
 

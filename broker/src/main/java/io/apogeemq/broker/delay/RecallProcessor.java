@@ -1,6 +1,7 @@
 package io.apogeemq.broker.delay;
 
 import io.apogeemq.broker.config.BrokerIdentity;
+import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
@@ -18,6 +19,7 @@ import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.HostAddress;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Handles RECALL_MESSAGE (370): a producer no longer wants a message to be delivered. The recall is
@@ -30,6 +32,7 @@ public final class RecallProcessor implements RequestProcessor {
     private static final byte[] BODY = {'0'}; // as RocketMQ
 
     private final MessageStore store;
+    private final AckPolicy ackPolicy;
     private final Timers timers;
     private final String brokerName;
     private final String regionId;
@@ -38,11 +41,13 @@ public final class RecallProcessor implements RequestProcessor {
 
     public RecallProcessor(
             MessageStore store,
+            AckPolicy ackPolicy,
             Timers timers,
             BrokerIdentity identity,
             String regionId,
             Clock clock) {
         this.store = store;
+        this.ackPolicy = ackPolicy;
         this.timers = timers;
         this.brokerName = identity.brokerName();
         this.regionId = regionId;
@@ -71,14 +76,20 @@ public final class RecallProcessor implements RequestProcessor {
         if (message.dueMillis() - 1 <= clock.millis()) {
             throw tooLate();
         }
+        ackPolicy.requireReplicas();
         String key = UUID.randomUUID().toString();
-        timers.whenTakenIn(key)
-                .whenComplete((inTime, failure) -> reply.send(answer(message, inTime, failure)));
+        CompletableFuture<Boolean> takenIn = timers.whenTakenIn(key);
         AppendReceipt receipt = new AppendReceipt();
         store.stage(recall(message, key), receipt);
-        if (!receipt.isStored()) {
-            timers.recallFailed(key, refused("not recalled: " + receipt.detail()));
+        if (!receipt.isStored()) { // not ILLEGAL_OPERATION, which applications take for "too late"
+            RequestRefused why =
+                    new RequestRefused(
+                            ResponseCode.SERVICE_NOT_AVAILABLE,
+                            "not recalled: " + receipt.detail());
+            timers.recallFailed(key, why);
+            throw why;
         }
+        takenIn.whenComplete((inTime, failure) -> reply.send(answer(message, inTime, failure)));
     }
 
     private AppendRequest recall(RecallHandle message, String key) {
@@ -98,9 +109,7 @@ public final class RecallProcessor implements RequestProcessor {
     }
 
     private RemotingCommand answer(RecallHandle message, Boolean inTime, Throwable failure) {
-        if (failure instanceof RequestRefused refused) {
-            return RemotingCommand.response(refused.responseCode(), refused.getMessage());
-        }
+
         if (failure != null) {
             return RemotingCommand.response(
                     ResponseCode.SYSTEM_ERROR,

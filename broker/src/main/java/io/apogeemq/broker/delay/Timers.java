@@ -3,6 +3,7 @@ package io.apogeemq.broker.delay;
 import io.apogeemq.broker.copy.CopiedSources;
 import io.apogeemq.broker.copy.MessageCopier;
 import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
@@ -50,7 +51,7 @@ public final class Timers implements TimedWork, AutoCloseable {
     private static final int BYTES_PER_RUN = 4 << 20;
     private static final long FLUSH_INTERVAL_MILLIS = 1000;
     private static final long OPEN_INTERVAL_MILLIS = 1000;
-    private static final Duration RECALL_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RECALL_TIMEOUT = AckPolicy.CLIENT_PATIENCE;
     private static final Duration LAST_FLUSH_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration SECOND_TIMEOUT = Duration.ofMillis(1500);
     private static final CompletableFuture<Void> NOW = CompletableFuture.completedFuture(null);

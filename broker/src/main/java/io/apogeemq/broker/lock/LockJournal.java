@@ -114,6 +114,11 @@ public final class LockJournal implements LockKeeper {
 
                     @Override
                     public RemotingCommand unsure(int responseCode, String reason) {
+                        return answer.get(); // every broker that can be elected has the grant
+                    }
+
+                    @Override
+                    public RemotingCommand inDoubt(int responseCode, String reason) {
                         return RemotingCommand.response(
                                 ResponseCode.SERVICE_NOT_AVAILABLE,
                                 "the locks are not confirmed, another broker may be the master now; try again");

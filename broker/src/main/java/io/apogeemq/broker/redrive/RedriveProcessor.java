@@ -1,5 +1,6 @@
 package io.apogeemq.broker.redrive;
 
+import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.redrive.RedriveList;
@@ -8,6 +9,7 @@ import io.apogeemq.remoting.protocol.redrive.RedriveRequestHeader;
 import io.apogeemq.remoting.protocol.redrive.RedriveStatus;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.store.MessageStore;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,9 +25,13 @@ public final class RedriveProcessor {
     private static final int MAX_ORDER_BYTES = 64 << 10; // many are kept in memory
 
     private final Redrives redrives;
+    private final MessageStore store;
+    private final AckPolicy ackPolicy;
 
-    public RedriveProcessor(Redrives redrives) {
+    public RedriveProcessor(Redrives redrives, MessageStore store, AckPolicy ackPolicy) {
         this.redrives = redrives;
+        this.store = store;
+        this.ackPolicy = ackPolicy;
     }
 
     /** Handles the request. */
@@ -33,7 +39,7 @@ public final class RedriveProcessor {
         var header = RedriveRequestHeader.read(request.fields());
         String group = header.group();
         switch (header.action()) {
-            case RedriveRequestHeader.START -> answer(reply, List.of(start(order(request), reply)));
+            case RedriveRequestHeader.START -> acknowledge(start(order(request), reply), reply);
             case RedriveRequestHeader.STATUS -> answer(reply, redrives.of(group));
             case RedriveRequestHeader.STOP -> {
                 redrives.stop(group);
@@ -75,6 +81,19 @@ public final class RedriveProcessor {
                 order.dryRun(),
                 peer);
         return started;
+    }
+
+    /** A redrive continues after a crash only if the record of its start is safe. */
+    private void acknowledge(RedriveStatus started, Reply reply) {
+        byte[] body = new RedriveList(List.of(started)).toJson();
+        ackPolicy.acknowledge(
+                store.offsets().max(),
+                !started.order().dryRun(),
+                reply,
+                AckPolicy.Answers.plain(
+                        remark ->
+                                RemotingCommand.response(
+                                        ResponseCode.SUCCESS, remark, null, body)));
     }
 
     private static RequestRefused invalid(String remark) {

@@ -384,6 +384,12 @@ final class InSyncSet implements Replicas, Slaves {
     }
 
     @Override
+    public boolean mayDiscard(long endOffset) {
+        return leadership.isElected()
+                && (mayBeReplaced() || endOffset > Math.max(sharedEnd, store.confirmed().value()));
+    }
+
+    @Override
     public Optional<RequestRefused> shortage() {
         if (!config.isSynchronous()) {
             return Optional.empty();

@@ -41,7 +41,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * must be created first.
  *
  * <p>Errors: after an error the consumer still has the message: it sends it to the retry topic
- * itself, or tries again.
+ * itself, or tries again. So a copy that will be delivered is never answered with an error.
  */
 public final class SendBackProcessor implements RequestProcessor {
     private final MessageStore store;
@@ -118,6 +118,7 @@ public final class SendBackProcessor implements RequestProcessor {
             Reply reply,
             boolean mayBlock) {
         requireWritableBroker();
+        ackPolicy.requireReplicas();
         SubscriptionGroupConfig group = rules.group(asked.group());
         Optional<MappedSlice> found = store.record(asked.offset());
         if (found.isEmpty()) {

@@ -5,11 +5,16 @@ import io.apogeemq.common.concurrent.OffsetWatermark;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestRefused;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /**
  * Decides when a staged message is acknowledged: once it is published, once it is flushed, or once
@@ -25,29 +30,54 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class AckPolicy {
     /** The answers to a request that stored something. */
     public interface Answers {
-        /** For requests that are only told whether they succeeded. */
-        Answers PLAIN =
-                new Answers() {
-                    @Override
-                    public RemotingCommand safe() {
-                        return RemotingCommand.response(ResponseCode.SUCCESS, null);
-                    }
+        /** For requests whose successful answer has no content. */
+        Answers PLAIN = plain(remark -> RemotingCommand.response(ResponseCode.SUCCESS, remark));
 
-                    @Override
-                    public RemotingCommand unsure(int responseCode, String reason) {
-                        return RemotingCommand.response(ResponseCode.SYSTEM_ERROR, reason);
-                    }
-                };
+        /**
+         * For requests that are only told whether they succeeded. What is stored takes effect, so it is a
+         * success: after an error, the client would have it done twice.
+         *
+         * @param success makes the answer from its remark, which may be null
+         */
+        static Answers plain(Function<String, RemotingCommand> success) {
+            return new Answers() {
+                @Override
+                public RemotingCommand safe() {
+                    return success.apply(null);
+                }
+
+                @Override
+                public RemotingCommand unsure(int responseCode, String reason) {
+                    return success.apply(reason);
+                }
+
+                @Override
+                public RemotingCommand inDoubt(int responseCode, String reason) {
+                    return RemotingCommand.response(
+                            ResponseCode.SYSTEM_ERROR,
+                            "not known whether it takes effect: " + reason);
+                }
+            };
+        }
 
         /** It is as safe as configured. */
         RemotingCommand safe();
 
         /** It is stored, but less safe than configured, or not yet known to be safe. */
         RemotingCommand unsure(int responseCode, String reason);
+
+        /** It is stored, but may be lost already: its flush failed, or a new master may lack it. */
+        default RemotingCommand inDoubt(int responseCode, String reason) {
+            return unsure(responseCode, reason);
+        }
     }
 
+    /** Clients give up after three seconds. */
+    public static final Duration CLIENT_PATIENCE = Duration.ofMillis(2500);
+
     private final boolean waitsForFlush;
-    private volatile long timeoutNanos; // written by: admin
+    private final AtomicLong configuredNanos; // written by: admin
+    private final long maxTimeoutNanos;
     private final OffsetWatermark confirmed;
     private final Replicas replicas;
     private final ScheduledExecutorService timer;
@@ -61,12 +91,55 @@ public final class AckPolicy {
             Replicas replicas,
             ScheduledExecutorService timer,
             Clock clock) {
-        this.waitsForFlush = config.waitsForFlush();
-        this.timeoutNanos = config.ackTimeout().toNanos();
+        this(
+                config.waitsForFlush(),
+                new AtomicLong(config.ackTimeout().toNanos()),
+                Long.MAX_VALUE,
+                confirmed,
+                replicas,
+                timer,
+                clock);
+    }
+
+    private AckPolicy(
+            boolean waitsForFlush,
+            AtomicLong configuredNanos,
+            long maxTimeoutNanos,
+            OffsetWatermark confirmed,
+            Replicas replicas,
+            ScheduledExecutorService timer,
+            Clock clock) {
+        this.waitsForFlush = waitsForFlush;
+        this.configuredNanos = configuredNanos;
+        this.maxTimeoutNanos = maxTimeoutNanos;
         this.confirmed = confirmed;
         this.replicas = replicas;
         this.timer = timer;
         this.clock = clock;
+    }
+
+    /** A policy that answers before clients give up, however long producers are set to wait. */
+    public AckPolicy withinClientPatience() {
+        return new AckPolicy(
+                waitsForFlush,
+                configuredNanos,
+                CLIENT_PATIENCE.toNanos(),
+                confirmed,
+                replicas,
+                timer,
+                clock);
+    }
+
+    /**
+     * Call before appending what must not depend on this machine alone.
+     *
+     * @throws RequestRefused if too few replicas are in sync
+     */
+    public void requireReplicas() {
+        Optional<RequestRefused> shortage = replicas.shortage();
+        if (shortage.isPresent()) {
+            throw shortage.get();
+        }
     }
 
     /**
@@ -84,6 +157,7 @@ public final class AckPolicy {
             reply.send(answer(answers, endOffset));
             return;
         }
+        long timeoutNanos = Math.min(configuredNanos.get(), maxTimeoutNanos);
         ParkedAck ack = new ParkedAck(reply, answers, endOffset, clock.nanoTime() + timeoutNanos);
         parked.add(ack);
         confirmed.onReached(endOffset, ack);
@@ -96,14 +170,23 @@ public final class AckPolicy {
     private RemotingCommand answer(Answers answers, long endOffset) {
         return replicas.have(endOffset)
                 ? answers.safe()
-                : answers.unsure(
+                : withoutReplicas(
+                        answers,
+                        endOffset,
                         ResponseCode.SLAVE_NOT_AVAILABLE,
                         "the message is stored, but no slave is in sync: 'mqadmin haStatus' shows them");
     }
 
     /** Takes another timeout. After a reduction, answers expire no sooner than those before them. */
     public void change(SendConfig config) {
-        timeoutNanos = config.ackTimeout().toNanos();
+        configuredNanos.set(config.ackTimeout().toNanos());
+    }
+
+    private RemotingCommand withoutReplicas(
+            Answers answers, long endOffset, int responseCode, String reason) {
+        return replicas.mayDiscard(endOffset)
+                ? answers.inDoubt(responseCode, reason)
+                : answers.unsure(responseCode, reason);
     }
 
     private void setTimer(long delayNanos) {
@@ -170,7 +253,7 @@ public final class AckPolicy {
         public void failed(Throwable cause) {
             if (answered.compareAndSet(false, true)) {
                 reply.send(
-                        answers.unsure(
+                        answers.inDoubt(
                                 ResponseCode.FLUSH_DISK_TIMEOUT,
                                 "the message is stored, but the disk refused it: see the broker's log"));
             }
@@ -183,7 +266,9 @@ public final class AckPolicy {
                                 ? answers.unsure(
                                         ResponseCode.FLUSH_DISK_TIMEOUT,
                                         "the message is stored, but not yet known to be on disk")
-                                : answers.unsure(
+                                : withoutReplicas(
+                                        answers,
+                                        endOffset,
                                         ResponseCode.FLUSH_SLAVE_TIMEOUT,
                                         "the message is stored, but not yet known to be on a slave"));
             }

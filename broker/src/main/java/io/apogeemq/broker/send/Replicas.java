@@ -35,6 +35,11 @@ public interface Replicas {
     /** Whether as many replicas as configured have the log up to this offset. */
     boolean have(long endOffset);
 
+    /** Whether another broker may have been elected without the log up to this offset. */
+    default boolean mayDiscard(long endOffset) {
+        return false;
+    }
+
     /** Why messages are refused, e.g. because there are too few replicas. Usually empty. */
     Optional<RequestRefused> shortage();
 }

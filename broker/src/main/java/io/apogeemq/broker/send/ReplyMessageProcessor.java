@@ -18,7 +18,6 @@ import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.remoting.transport.Connection;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -27,16 +26,15 @@ import java.util.concurrent.Executor;
  * SEND_REPLY_MESSAGE_V2 (325).
  *
  * <p>The answer tells the replier whether the requester has received the reply. The copy in the
- * reply topic is for operators; it is kept even if the requester is gone.
+ * reply topic is for operators; it is kept even if the requester is gone. A reply does not wait
+ * for the copy to be flushed or replicated, and is passed on even if the store accepts nothing.
  *
  * <p>Source: wire spec, requests-core, "Replies of a request-reply call".
  *
  * <p>Threads: runs on the replier's io thread and does not block. The requester's io thread or the
- * flush thread completes the answer.
+ * admin executor completes the answer.
  */
 public final class ReplyMessageProcessor implements RequestProcessor {
-    /** The replier's client waits three seconds for the answer. */
-    private static final Duration TIMEOUT = Duration.ofMillis(2500);
 
     /** The requester's frame has the same header, and a client closes on one that is too long. */
     private static final int MAX_HEADER_BYTES = 256 * 1024;
@@ -91,20 +89,25 @@ public final class ReplyMessageProcessor implements RequestProcessor {
                     "the reply has no property REPLY_TO_CLIENT, so it is not known who waits for it:"
                             + " copy the property from the request");
         }
+        requireLegalBody(request);
         CompletableFuture<RemotingCommand> stored = new CompletableFuture<>();
         if (storesCopies) {
             sends.process(request, new CopyReply(reply, stored));
         } else {
-            stored.complete(checked(request, header));
+            stored.complete(withoutCopy(header, null));
         }
-        if (stored.isDone() && !isStored(stored.join().code())) {
+        if (stored.isDone() && isRepliersMistake(stored.join().code())) {
             reply.send(stored.join());
             return;
         }
+        CompletableFuture<RemotingCommand> success =
+                stored.thenApply(copy -> success(header, copy));
         connection(requester)
-                .call(push(request, header, properties, reply.connection()), TIMEOUT)
+                .call(
+                        push(request, header, properties, reply.connection()),
+                        AckPolicy.CLIENT_PATIENCE)
                 .whenComplete(
-                        (answer, failure) -> settle(requester, answer, failure, stored, reply));
+                        (answer, failure) -> settle(requester, answer, failure, success, reply));
     }
 
     /** Receives the answer to the storing of the copy. */
@@ -122,7 +125,7 @@ public final class ReplyMessageProcessor implements RequestProcessor {
 
         @Override
         public boolean isWanted() {
-            return replier.isWanted();
+            return false; // so it comes at once, whatever disk and slaves do
         }
 
         @Override
@@ -131,16 +134,25 @@ public final class ReplyMessageProcessor implements RequestProcessor {
         }
     }
 
-    /** The answer without a copy, if the reply could be stored. */
-    private RemotingCommand checked(RemotingCommand request, SendMessageRequestHeader header) {
+    private void requireLegalBody(RemotingCommand request) {
         try {
             sends.body(request);
         } catch (IllegalMessage e) {
-            return RemotingCommand.response(ResponseCode.MESSAGE_ILLEGAL, e.getMessage());
+            throw new RequestRefused(ResponseCode.MESSAGE_ILLEGAL, e.getMessage());
         }
+    }
+
+    /** The answer once the requester has the reply. */
+    private RemotingCommand success(SendMessageRequestHeader header, RemotingCommand ofCopy) {
+        return ofCopy.code() == ResponseCode.SUCCESS
+                ? ofCopy
+                : withoutCopy(header, "passed on, but no copy is kept: " + ofCopy.remark());
+    }
+
+    private RemotingCommand withoutCopy(SendMessageRequestHeader header, String remark) {
         return RemotingCommand.response(
                 ResponseCode.SUCCESS,
-                null,
+                remark,
                 new SendMessageResponseHeader(
                         NOT_STORED,
                         header.queueId(),
@@ -152,9 +164,11 @@ public final class ReplyMessageProcessor implements RequestProcessor {
                         config.traceOn()));
     }
 
-    private static boolean isStored(int responseCode) {
-        return responseCode == ResponseCode.SUCCESS
-                || responseCode == ResponseCode.FLUSH_DISK_TIMEOUT;
+    private static boolean isRepliersMistake(int responseCode) {
+        return responseCode == ResponseCode.MESSAGE_ILLEGAL
+                || responseCode == ResponseCode.INVALID_PARAMETER
+                || responseCode == ResponseCode.NO_PERMISSION
+                || responseCode == ResponseCode.TOPIC_NOT_EXIST;
     }
 
     private Connection connection(String requester) {
@@ -215,7 +229,7 @@ public final class ReplyMessageProcessor implements RequestProcessor {
             String requester,
             RemotingCommand answer,
             Throwable failure,
-            CompletableFuture<RemotingCommand> stored,
+            CompletableFuture<RemotingCommand> success,
             Reply reply) {
         if (failure != null) {
             reply.fail(
@@ -230,7 +244,7 @@ public final class ReplyMessageProcessor implements RequestProcessor {
         String remark = answer.remark();
         answer.release();
         if (code == ResponseCode.SUCCESS) {
-            stored.thenAccept(reply::send);
+            success.thenAccept(reply::send);
         } else {
             reply.fail(code, remark);
         }

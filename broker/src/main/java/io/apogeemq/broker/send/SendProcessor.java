@@ -30,7 +30,6 @@ import io.apogeemq.store.append.HostAddress;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.ZoneId;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongToIntFunction;
@@ -65,7 +64,6 @@ public final class SendProcessor implements RequestProcessor {
     private final MessageChecks checks;
     private final BrokerStats stats;
     private final AckPolicy ackPolicy;
-    private final Replicas replicas;
     private final SendReply replies;
     private final Clock clock;
     private final HostAddress storeHost;
@@ -87,7 +85,6 @@ public final class SendProcessor implements RequestProcessor {
             OpenTransactions transactions,
             LongToIntFunction timersInSecond,
             AckPolicy ackPolicy,
-            Replicas replicas,
             Executor admin,
             Clock clock) {
         InetAddress ip = identity.inetAddress();
@@ -104,7 +101,6 @@ public final class SendProcessor implements RequestProcessor {
         this.clock = clock;
         this.checks = new MessageChecks(identity, live);
         this.ackPolicy = ackPolicy;
-        this.replicas = replicas;
         this.replies = new SendReply(config, ip.getAddress(), identity.advertisedPort());
         this.storeHost = HostAddress.of(ip.getAddress(), identity.advertisedPort());
         PropertyNames names = new PropertyNames();
@@ -141,7 +137,7 @@ public final class SendProcessor implements RequestProcessor {
         String propertiesField = SendMessageRequestHeader.propertiesField(request.code());
         try {
             checks.requireWritableBroker();
-            requireReplicas();
+            ackPolicy.requireReplicas();
             MessageChecks.requireOpenToClients(header.topic(), fields, propertiesField);
             if (TopicName.isRetry(header.topic())) {
                 MessageChecks.requireLegalName(header.topic());
@@ -169,13 +165,6 @@ public final class SendProcessor implements RequestProcessor {
             reply.send(replies.refused(ResponseCode.MESSAGE_ILLEGAL, e.getMessage()));
         } catch (RequestRefused e) {
             reply.send(replies.refused(e.responseCode(), e.getMessage()));
-        }
-    }
-
-    private void requireReplicas() {
-        Optional<RequestRefused> shortage = replicas.shortage();
-        if (shortage.isPresent()) {
-            throw shortage.get();
         }
     }
 

@@ -3,6 +3,7 @@ package io.apogeemq.broker.transaction;
 import io.apogeemq.broker.copy.Copy;
 import io.apogeemq.broker.copy.MessageCopier;
 import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
@@ -17,10 +18,10 @@ import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.file.MappedSlice;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,20 +36,25 @@ public final class TransactionAdmin {
     private static final Logger log = LoggerFactory.getLogger(TransactionAdmin.class);
 
     private static final int MOST_PER_ANSWER = 1000;
-    private static final Duration DISPATCH_TIMEOUT = Duration.ofSeconds(3);
 
     private final HalfMessages halves;
     private final HalfReader reader;
     private final MessageCopier copier;
     private final MessageStore store;
+    private final AckPolicy ackPolicy;
     private final ReentrantLock resumeLock = new ReentrantLock(); // admin threads wait for the disk
 
     TransactionAdmin(
-            HalfMessages halves, HalfReader reader, MessageCopier copier, MessageStore store) {
+            HalfMessages halves,
+            HalfReader reader,
+            MessageCopier copier,
+            MessageStore store,
+            AckPolicy ackPolicy) {
         this.halves = halves;
         this.reader = reader;
         this.copier = copier;
         this.store = store;
+        this.ackPolicy = ackPolicy;
     }
 
     /** Handles LIST_TRANSACTIONS (30003). */
@@ -106,7 +112,7 @@ public final class TransactionAdmin {
             }
         }
         log.info("transaction resumed msgId={} peer={}", id, reply.connection().remoteAddress());
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+        ackPolicy.acknowledge(store.offsets().max(), true, reply, AckPolicy.Answers.PLAIN);
     }
 
     private void resumeOnce(SourceRecord givenUp) {
@@ -125,7 +131,14 @@ public final class TransactionAdmin {
 
     /** Without an index of keys nobody can tell. */
     private boolean isResumed(SourceRecord givenUp) {
-        store.dispatched().reach(store.offsets().max(), DISPATCH_TIMEOUT).join();
+        try {
+            store.dispatched().reach(store.offsets().max(), AckPolicy.CLIENT_PATIENCE).join();
+        } catch (CompletionException e) {
+            throw new RequestRefused(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "not resumed: the log waits for the disk or a slave ('mqadmin brokerStatus' shows"
+                            + " their state), try again later");
+        }
         return reader.hasCopyIn(TopicName.TRANSACTION_HALF, givenUp);
     }
 }

@@ -71,7 +71,13 @@ public final class Transactions implements AutoCloseable {
                         store,
                         () -> TransactionConfig.read(broker.live.values()),
                         refusals));
-        this.admin = new TransactionAdmin(halves, reader, broker.copier, store);
+        this.admin =
+                new TransactionAdmin(
+                        halves,
+                        reader,
+                        broker.copier,
+                        store,
+                        broker.ackPolicy.withinClientPatience());
         this.processor =
                 new EndTransactionProcessor(
                         store,

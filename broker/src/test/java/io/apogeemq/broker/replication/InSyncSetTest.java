@@ -138,6 +138,7 @@ class InSyncSetTest {
         long end = append();
         assertEquals(before, store.confirmed().value());
         assertFalse(set.have(end));
+        assertTrue(set.mayDiscard(end));
         assertEquals(Set.of(2L), set.propose()); // it may come back
 
         clock.advance(ReplicationConfig.SILENCE);
@@ -158,7 +159,9 @@ class InSyncSetTest {
         long end = append();
 
         assertTrue(set.have(end));
+        assertFalse(set.mayDiscard(end));
         hasLease = false;
+        assertTrue(set.mayDiscard(end));
         assertFalse(set.have(end));
         assertTrue(set.shortage().isPresent());
     }

@@ -159,11 +159,25 @@ class AckPolicyTest {
         assertEquals(List.of(ResponseCode.FLUSH_SLAVE_TIMEOUT), answers);
     }
 
-    /** Replicas that have the log up to some offset. */
+    @Test
+    void aMasterThatMayBeReplacedDoesNotReportSuccess() {
+        policy(false, Duration.ofMillis(50), new FixedReplicas(true, 0))
+                .acknowledge(100, true, reply(), AckPolicy.Answers.PLAIN);
+
+        await().until(() -> answers.size() == 1);
+        assertEquals(List.of(ResponseCode.SYSTEM_ERROR), answers);
+    }
+
+    /** Replicas of an elected master that have the log up to some offset. */
     private record FixedReplicas(boolean areAwaited, long end) implements Replicas {
         @Override
         public boolean have(long endOffset) {
             return endOffset <= end;
+        }
+
+        @Override
+        public boolean mayDiscard(long endOffset) {
+            return !have(endOffset);
         }
 
         @Override

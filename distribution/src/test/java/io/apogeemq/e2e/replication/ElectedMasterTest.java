@@ -94,6 +94,15 @@ class ElectedMasterTest {
         assertEquals(Optional.empty(), ofSlave);
     }
 
+    @Test
+    void grantsLocksWhileItRefusesMessagesForLackOfSlaves() {
+        BrokerServer a = group.startElected("a", "minInSyncReplicas=2");
+        awaitMaster(a, 0);
+
+        assertEquals(List.of(0), lock(a, "first", 0));
+        assertEquals(List.of(1), lock(a, "second", 0, 1));
+    }
+
     private List<Integer> lock(BrokerServer master, String clientId, int... queueIds) {
         return await().atMost(Duration.ofSeconds(60))
                 .until(() -> group.lock(master, clientId, queueIds), Optional::isPresent)
