@@ -51,7 +51,8 @@ record BrokerTables(
         ConsumerOffsets offsets,
         OffsetFile offsetFile,
         FilterTable filters,
-        BrokerStats stats) {
+        BrokerStats stats,
+        long startMillis) { // of the broker: the tables outlast changes of its role
 
     /**
      * Loads the tables after the store is open, because offsets are compared with the ends of the
@@ -89,7 +90,8 @@ record BrokerTables(
                         offsets,
                         offsetFile,
                         new FilterTable(),
-                        new BrokerStats(config.identity().clusterName(), clock));
+                        new BrokerStats(config.identity().clusterName(), clock),
+                        clock.millis());
 
         topics.addListener(tables.new ForgetDeleted());
         topics.addListener(

@@ -155,6 +155,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             config.registration(),
                             tables.topics(),
                             tables.live(),
+                            tables.startMillis(),
                             machine,
                             scheduler);
             if (leadership.isElected()) {

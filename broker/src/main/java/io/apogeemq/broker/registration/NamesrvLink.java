@@ -270,7 +270,8 @@ final class NamesrvLink {
                                 RegisterBrokerBody.isCompressed(bytes),
                                 RegisterBrokerBody.crc32(bytes),
                                 "",
-                                true),
+                                true,
+                                body.startMillis()),
                         bytes);
         call(request, problem -> answered(problem, version));
     }

@@ -55,6 +55,7 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
             RegistrationConfig config,
             TopicConfigs topics,
             LiveConfig live,
+            long startMillis,
             Machine machine,
             ScheduledExecutorService scheduler) {
         this.identity = identity;
@@ -62,7 +63,7 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
         this.scheduler = scheduler;
         this.client = machine.client(new LostConnections());
         this.clock = machine.clock();
-        this.body = new RegistrationBody(identity.brokerName(), topics, live);
+        this.body = new RegistrationBody(identity.brokerName(), topics, live, startMillis);
         this.config = config;
         this.links = newLinks();
     }

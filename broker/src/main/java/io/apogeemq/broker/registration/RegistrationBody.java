@@ -26,11 +26,18 @@ class RegistrationBody {
     private final String brokerName;
     private final TopicConfigs topics;
     private final LiveConfig live;
+    private final long startMillis;
 
-    RegistrationBody(String brokerName, TopicConfigs topics, LiveConfig live) {
+    RegistrationBody(String brokerName, TopicConfigs topics, LiveConfig live, long startMillis) {
         this.brokerName = brokerName;
         this.topics = topics;
         this.live = live;
+        this.startMillis = startMillis;
+    }
+
+    /** When the broker started. */
+    long startMillis() {
+        return startMillis;
     }
 
     /** The current version of the topic table. */

@@ -38,7 +38,8 @@ class NamesrvLinkTest {
             super(
                     config.identity().brokerName(),
                     TopicConfigs.open(DurableFiles.onDisk(), directory, Clock.SYSTEM),
-                    new LiveConfig(config.values(), Optional.empty(), Clock.SYSTEM));
+                    new LiveConfig(config.values(), Optional.empty(), Clock.SYSTEM),
+                    1);
         }
 
         @Override

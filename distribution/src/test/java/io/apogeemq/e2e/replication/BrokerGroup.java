@@ -5,6 +5,7 @@ import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.e2e.Ports;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
@@ -22,6 +23,7 @@ import io.apogeemq.remoting.protocol.lock.LockBatchResponseBody;
 import io.apogeemq.remoting.protocol.offset.GetMaxOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
+import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.server.ConnectionLimit;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.InFlightLimits;
@@ -208,6 +210,29 @@ final class BrokerGroup implements AutoCloseable {
                             answer -> answer.fields().longOr("offset", 0));
         }
         return sum;
+    }
+
+    void wipeWritePermission() {
+        askNameServer(RequestCode.WIPE_WRITE_PERM_OF_BROKER, out -> out.put("brokerName", "group"));
+    }
+
+    /** Whether the route of the cluster's own topic lets producers write. */
+    boolean isRouteWritable() {
+        byte[] route =
+                askNameServer(
+                        RequestCode.GET_ROUTEINFO_BY_TOPIC, out -> out.put("topic", "Cluster"));
+        return QueuePermission.isWritable(
+                TopicRouteData.fromJson(route).queueDatas().get(0).perm());
+    }
+
+    private byte[] askNameServer(int requestCode, CommandHeader header) {
+        RemotingCommand request = RemotingCommand.request(requestCode, header);
+        RemotingCommand answer = client.call(nameServers(), request, Duration.ofSeconds(10)).join();
+        try {
+            return answer.bodyBytes();
+        } finally {
+            answer.release();
+        }
     }
 
     /** Sends a single heartbeat of a consumer. */

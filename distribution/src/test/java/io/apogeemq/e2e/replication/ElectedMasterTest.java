@@ -3,6 +3,7 @@ package io.apogeemq.e2e.replication;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerServer;
@@ -95,12 +96,34 @@ class ElectedMasterTest {
     }
 
     @Test
-    void grantsLocksWhileItRefusesMessagesForLackOfSlaves() {
-        BrokerServer a = group.startElected("a", "minInSyncReplicas=2");
+    void grantsLocksWhileItRefusesMessagesForLackOfSlaves() throws Exception {
+        BrokerServer a = group.startElected("a");
+        awaitMaster(a, 0);
+        traffic.send(0, 1); // creates the topic
+        group.stop("a");
+        a = group.startElected("a", "minInSyncReplicas=2");
         awaitMaster(a, 0);
 
         assertEquals(List.of(0), lock(a, "first", 0));
         assertEquals(List.of(1), lock(a, "second", 0, 1));
+    }
+
+    @Test
+    void aWipedWritePermissionOutlastsAFailoverButNoRestart() {
+        BrokerServer a = group.startElected("a");
+        awaitMaster(a, 0);
+        BrokerServer b = group.startElected("b");
+        awaitMaster(a, 1);
+        await().until(() -> b.registeredCount() == 1);
+        group.wipeWritePermission();
+
+        group.stop("a");
+        awaitMaster(b, 0);
+        assertFalse(group.isRouteWritable());
+
+        group.stop("b");
+        awaitMaster(group.startElected("b"), 0);
+        assertTrue(group.isRouteWritable());
     }
 
     private List<Integer> lock(BrokerServer master, String clientId, int... queueIds) {

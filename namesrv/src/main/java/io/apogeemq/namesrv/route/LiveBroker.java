@@ -21,6 +21,7 @@ final class LiveBroker {
     private final DataVersion dataVersion;
     private final Duration timeout;
     private final Connection connection;
+    private final BrokerRun run;
     private final boolean registersAllTopics;
     private volatile boolean mustRegister; // written by: registry
     private volatile long lastHeardNanos;
@@ -33,6 +34,7 @@ final class LiveBroker {
         this.dataVersion = registration.topics().dataVersion();
         this.timeout = registration.timeout();
         this.connection = requireNonNull(registration.connection(), "connection");
+        this.run = registration.run();
         this.registersAllTopics = registration.hasAllTopics();
         this.lastHeardNanos = nowNanos;
     }
@@ -81,6 +83,10 @@ final class LiveBroker {
     /** The connection it registered over; the broker is removed when it closes. */
     Connection connection() {
         return connection;
+    }
+
+    BrokerRun run() {
+        return run;
     }
 
     void heard(long nowNanos) {

@@ -211,6 +211,7 @@ public final class RegisterProcessor {
                 body.topicTable(),
                 header.allTopics(),
                 body.filterServerList(),
+                header.startMillis(),
                 reply.connection());
     }
 

@@ -25,6 +25,7 @@ record Registration(
         TopicConfigTable topics,
         boolean hasAllTopics, // the sender says so
         List<String> filterServers,
+        long startMillis,
         Connection connection) {
 
     /**
@@ -41,6 +42,10 @@ record Registration(
         requireNonNull(topics, "topics");
         requireNonNull(connection, "connection");
         filterServers = List.copyOf(filterServers);
+    }
+
+    BrokerRun run() {
+        return BrokerRun.of(startMillis, connection);
     }
 
     boolean isMaster() {

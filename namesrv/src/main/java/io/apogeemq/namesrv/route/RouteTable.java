@@ -28,6 +28,7 @@ import java.util.function.UnaryOperator;
 public final class RouteTable {
     private final BrokerLiveness liveness;
     private final RegistryLimits limits;
+    private final WriteBans bans;
 
     /** Deleted topics, by brokers that may still have them. Confined to: registry. */
     private final Map<String, Set<String>> unconfirmedDeletions = new HashMap<>();
@@ -38,6 +39,7 @@ public final class RouteTable {
     public RouteTable(BrokerLiveness liveness, RegistryLimits limits) {
         this.liveness = liveness;
         this.limits = limits;
+        this.bans = new WriteBans(limits.brokers());
     }
 
     RouteSnapshot snapshot() {
@@ -61,6 +63,9 @@ public final class RouteTable {
         }
         removeFormerRegistration(broker, before);
         holder.ifPresent(old -> liveness.remove(old.address()));
+        if (bans.isEndedBy(broker)) {
+            setClosedForWriting(broker.brokerName(), false);
+        }
         BrokerGroup group = before.with(broker);
         TopicIndex.Edit topics = snapshot.topics().edit();
         int leftOut = 0;
@@ -191,7 +196,9 @@ public final class RouteTable {
                             config.topicSysFlag());
             TopicOnBroker taken =
                     TopicOnBroker.open(
-                            queues, Optional.ofNullable(table.mappings().get(config.topicName())));
+                                    queues,
+                                    Optional.ofNullable(table.mappings().get(config.topicName())))
+                            .closedForWriting(bans.contains(broker.brokerName()));
             Optional<TopicPlacement> known = topics.find(config.topicName());
             Optional<TopicOnBroker> knownHere = known.flatMap(t -> t.on(broker.brokerName()));
             boolean isTaken =
@@ -264,6 +271,7 @@ public final class RouteTable {
         if (!isThere) {
             return false;
         }
+        liveness.find(address).ifPresent(bans::onDeparture);
         liveness.remove(address);
         BrokerGroup group = snapshot.requireGroup(brokerName).without(address.address());
         TopicIndex.Edit topics = snapshot.topics().edit();
@@ -278,12 +286,17 @@ public final class RouteTable {
     }
 
     /**
-     * Removes or restores the write permission of all topics of a broker name, until the broker
-     * registers a new version.
+     * Removes or restores the write permission of all topics of a broker name, future ones
+     * included. {@link WriteBans} says for how long.
      *
      * @return number of topics of the broker
      */
     int setClosedForWriting(String brokerName, boolean closed) {
+        if (closed) {
+            liveness.members(brokerName).forEach(bans::add);
+        } else {
+            bans.lift(brokerName);
+        }
         TopicIndex.Edit topics = snapshot.topics().edit();
         int count = change(brokerName, queues -> queues.closedForWriting(closed), topics);
         snapshot = snapshot.with(topics.done());
@@ -339,7 +352,10 @@ public final class RouteTable {
         TopicIndex.Edit topics = snapshot.topics().edit();
         for (QueueData here : queues) {
             snapshot.requireGroup(here.brokerName());
-            put(topic, here.brokerName(), TopicOnBroker.open(here, Optional.empty()), topics);
+            TopicOnBroker added =
+                    TopicOnBroker.open(here, Optional.empty())
+                            .closedForWriting(bans.contains(here.brokerName()));
+            put(topic, here.brokerName(), added, topics);
         }
         TopicIndex changed = topics.done();
         int before = snapshot.topics().placements();

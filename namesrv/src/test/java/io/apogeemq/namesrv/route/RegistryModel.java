@@ -2,6 +2,7 @@ package io.apogeemq.namesrv.route;
 
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.DataVersion;
+import io.apogeemq.remoting.transport.Connection;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -10,7 +11,7 @@ import java.util.TreeMap;
 /** A simple model of the registry: mutable maps. */
 final class RegistryModel {
     /** A member with its last registration. */
-    record Member(BrokerAddress key, DataVersion version) {
+    record Member(BrokerAddress key, DataVersion version, Connection connection) {
         String address() {
             return key.address();
         }
@@ -26,6 +27,7 @@ final class RegistryModel {
     final Map<String, TreeMap<Long, Member>> groups = new TreeMap<>();
     private final Map<String, TreeMap<String, Queues>> topics = new TreeMap<>(); // then by broker
     private final Set<String> actingMasterGroups = new HashSet<>();
+    private final Map<String, Set<Connection>> wiped = new TreeMap<>(); // the members then
 
     void register(TestBroker broker, Set<TopicConfig> registered) {
         TreeMap<Long, Member> known = groups.getOrDefault(broker.name(), new TreeMap<>());
@@ -43,9 +45,14 @@ final class RegistryModel {
                 remove(name, broker.key());
             }
         }
+        Set<Connection> banned = wiped.get(broker.name());
+        if (banned != null && broker.id() == 0 && !banned.contains(broker.connection())) {
+            wiped.remove(broker.name());
+            setClosed(broker.name(), false);
+        }
         DataVersion lastVersion = versionAt(known, broker.key());
         known.values().removeIf(member -> member.address().equals(broker.address()));
-        known.put(broker.id(), new Member(broker.key(), broker.version()));
+        known.put(broker.id(), new Member(broker.key(), broker.version(), broker.connection()));
         groups.put(broker.name(), known);
         boolean isFirst = known.firstKey() == broker.id();
         if (isFirst && broker.enableActingMaster()) {
@@ -58,7 +65,10 @@ final class RegistryModel {
         boolean takesAll = holder == null || !broker.version().equals(lastVersion);
         for (TopicConfig topic : registered) {
             boolean isStandIn = broker.id() != 0 && broker.enableActingMaster();
-            Queues taken = new Queues(isStandIn ? topic.perm() & ~2 : topic.perm(), false);
+            Queues taken =
+                    new Queues(
+                            isStandIn ? topic.perm() & ~2 : topic.perm(),
+                            wiped.containsKey(broker.name()));
             Queues present =
                     topics.getOrDefault(topic.topicName(), new TreeMap<>()).get(broker.name());
             boolean isOther = present == null || present.registeredPerm() != taken.registeredPerm();
@@ -79,6 +89,11 @@ final class RegistryModel {
 
     void remove(String brokerName, BrokerAddress key) {
         TreeMap<Long, Member> group = groups.get(brokerName);
+        if (group != null && wiped.containsKey(brokerName)) {
+            group.values().stream()
+                    .filter(member -> member.key().equals(key))
+                    .forEach(member -> wiped.get(brokerName).remove(member.connection()));
+        }
         if (group == null || !group.values().removeIf(member -> member.key().equals(key))) {
             return;
         }
@@ -88,14 +103,21 @@ final class RegistryModel {
             topics.values().forEach(brokers -> brokers.remove(brokerName));
             topics.values().removeIf(Map::isEmpty);
         } else if (actingMasterGroups.contains(brokerName) && !group.containsKey(0L)) {
-            wipe(brokerName);
+            setClosed(brokerName, true);
         }
     }
 
     void wipe(String brokerName) {
+        for (Member member : groups.getOrDefault(brokerName, new TreeMap<>()).values()) {
+            wiped.computeIfAbsent(brokerName, name -> new HashSet<>()).add(member.connection());
+        }
+        setClosed(brokerName, true);
+    }
+
+    private void setClosed(String brokerName, boolean isClosed) {
         for (TreeMap<String, Queues> brokers : topics.values()) {
             brokers.computeIfPresent(
-                    brokerName, (name, queues) -> new Queues(queues.registeredPerm(), true));
+                    brokerName, (name, queues) -> new Queues(queues.registeredPerm(), isClosed));
         }
     }
 

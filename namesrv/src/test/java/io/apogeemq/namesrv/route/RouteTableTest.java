@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.namesrv.FakeConnection;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -306,16 +307,30 @@ class RouteTableTest {
                 MASTER.registers(
                         List.of(TopicConfig.of("x", 8, 8, 6), TopicConfig.of("y", 4, 4, 6))));
 
-        assertEquals(new QueueData("b", 8, 8, 6, 0), queues("x", "b"));
+        assertEquals(new QueueData("b", 8, 8, 4, 0), queues("x", "b"));
         assertEquals(4, queues("y", "b").perm());
     }
 
     @Test
-    void aNewVersionRestoresTheWritePermission() {
+    void staysClosedForWritingWhateverTopicsAreAdded() {
         register(MASTER.registers("x", "y"));
         table.setClosedForWriting("b", true);
 
-        register(MASTER.atVersion(2).registers("x", "y"));
+        register(MASTER.atVersion(2).registers("x", "y", "z"));
+        table.addTopic("single", List.of(new QueueData("b", 4, 4, 6, 0)));
+
+        names().forEach(topic -> assertEquals(4, queues(topic, "b").perm(), topic));
+        table.setClosedForWriting("b", false);
+        register(MASTER.atVersion(3).registers("x", "y", "z"));
+        names().forEach(topic -> assertEquals(6, queues(topic, "b").perm(), topic));
+    }
+
+    @Test
+    void aRestartOfTheMasterRestoresTheWritePermission() {
+        register(MASTER.registers("x", "y"));
+        table.setClosedForWriting("b", true);
+
+        register(MASTER.over(new FakeConnection()).registers("x", "y"));
 
         assertEquals(6, queues("x", "b").perm());
     }

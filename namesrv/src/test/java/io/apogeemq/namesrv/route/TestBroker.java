@@ -3,6 +3,7 @@ package io.apogeemq.namesrv.route;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.namesrv.FakeConnection;
 import io.apogeemq.remoting.protocol.DataVersion;
+import io.apogeemq.remoting.protocol.register.RegisterBrokerRequestHeader;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
@@ -112,6 +113,7 @@ record TestBroker(
                 TopicConfigTable.of(version, topics),
                 false,
                 List.of(),
+                RegisterBrokerRequestHeader.UNKNOWN_START,
                 connection);
     }
 }

@@ -9,8 +9,8 @@ import java.util.Objects;
 /**
  * Header of REGISTER_BROKER (103).
  *
- * <p>Source: wire spec, requests-namesrv, section 2. Only ApogeeMQ has the last field; RocketMQ's
- * name servers ignore it.
+ * <p>Source: wire spec, requests-namesrv, section 2. Only ApogeeMQ has the last two fields;
+ * RocketMQ's name servers ignore them.
  */
 public record RegisterBrokerRequestHeader(
         String brokerName,
@@ -23,11 +23,15 @@ public record RegisterBrokerRequestHeader(
         boolean compressed,
         int bodyCrc32, // 0: not checked
         String zoneName,
-        boolean allTopics) // the body has all topics of the broker
+        boolean allTopics, // the body has all topics of the broker
+        long startMillis) // of the broker; tells a restart from a new connection
         implements CommandHeader {
 
     /** The name server's default applies. */
     public static final long NO_TIMEOUT = -1;
+
+    /** The broker does not say when it started. */
+    public static final long UNKNOWN_START = 0;
 
     public RegisterBrokerRequestHeader {
         Objects.requireNonNull(brokerName, "brokerName");
@@ -35,6 +39,34 @@ public record RegisterBrokerRequestHeader(
         Objects.requireNonNull(clusterName, "clusterName");
         Objects.requireNonNull(haServerAddr, "haServerAddr");
         Objects.requireNonNull(zoneName, "zoneName");
+    }
+
+    /** Without the time of the start. */
+    public RegisterBrokerRequestHeader(
+            String brokerName,
+            String brokerAddr,
+            String clusterName,
+            String haServerAddr,
+            long brokerId,
+            long heartbeatTimeoutMillis,
+            boolean enableActingMaster,
+            boolean compressed,
+            int bodyCrc32,
+            String zoneName,
+            boolean allTopics) {
+        this(
+                brokerName,
+                brokerAddr,
+                clusterName,
+                haServerAddr,
+                brokerId,
+                heartbeatTimeoutMillis,
+                enableActingMaster,
+                compressed,
+                bodyCrc32,
+                zoneName,
+                allTopics,
+                UNKNOWN_START);
     }
 
     public static RegisterBrokerRequestHeader read(HeaderFields in) {
@@ -49,7 +81,8 @@ public record RegisterBrokerRequestHeader(
                 in.booleanOr("compressed", false),
                 in.intOr("bodyCrc32", 0),
                 in.stringOr("__ZONE_NAME", ""),
-                in.booleanOr("allTopics", false));
+                in.booleanOr("allTopics", false),
+                in.longOr("startMillis", UNKNOWN_START));
     }
 
     @Override
@@ -68,6 +101,9 @@ public record RegisterBrokerRequestHeader(
         out.put("__ZONE_NAME", WireText.orAbsent(zoneName));
         if (allTopics) {
             out.put("allTopics", true);
+        }
+        if (startMillis != UNKNOWN_START) {
+            out.put("startMillis", startMillis);
         }
     }
 }
