@@ -116,6 +116,9 @@ class OperatorFilesTest {
         "brokerName=a#1, brokerName=a#1",
         "brokerName=a \\#1, brokerName=a #1",
         "brokerName a, brokerName=a",
+        "brokerName=\u0645\u200C\u0631, brokerName=\u0645\u200C\u0631",
+        "traceOn=False, traceOn=false",
+        "flushDiskType=sync_flush, flushDiskType=SYNC_FLUSH",
         "messageDelayLevel 1s 2s, messageDelayLevel=1s 2s",
         "//flushDiskType=SYNC_FLUSH, flushDiskType=ASYNC_FLUSH"
     })
@@ -147,8 +150,9 @@ class OperatorFilesTest {
     }
 
     @Test
-    void warnsThatNoShellExpandsAPath() throws IOException {
+    void warnsOfAPathThatWasNotFilledIn() throws IOException {
         assertTrue(print(Server.BROKER, "storePathRootDir=~/store").err.contains("literally"));
+        assertTrue(print(Server.BROKER, "storePathRootDir=").err.contains("is empty"));
     }
 
     @Test

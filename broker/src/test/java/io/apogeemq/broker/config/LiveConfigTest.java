@@ -183,4 +183,12 @@ class LiveConfigTest {
                 List.of("without effect here: [sendMessageThreadPoolNums]"),
                 started().update(Map.of("sendMessageThreadPoolNums", "4")));
     }
+
+    @Test
+    void refusesStrictnessThatTheFileWouldNotPass() throws IOException {
+        Files.writeString(file, "somethingElse=1\n");
+        LiveConfig live = started();
+
+        assertThrows(ConfigException.class, () -> live.update(Map.of("strictConfig", "true")));
+    }
 }

@@ -192,14 +192,17 @@ public final class ConfigKey {
         return unmet.map(expected -> "expected " + expected);
     }
 
-    /** The text with a product of numbers worked out, so that tools get a plain number. */
+    /** The text in the form that tools compare: products worked out, words in their usual case. */
     String evaluated(String text) {
-        OptionalLong product =
-                switch (type) {
-                    case INT, LONG, BYTES, DURATION -> ConfigText.product(text);
-                    case STRING, BOOL, ENUM, PATH, ADDRESSES -> OptionalLong.empty();
-                };
-        return product.isPresent() ? Long.toString(product.getAsLong()) : text;
+        return switch (type) {
+            case INT, LONG, BYTES, DURATION -> {
+                OptionalLong product = ConfigText.product(text);
+                yield product.isPresent() ? Long.toString(product.getAsLong()) : text;
+            }
+            case BOOL -> ConfigText.bool(text).map(String::valueOf).orElse(text);
+            case ENUM -> choices.stream().filter(text::equalsIgnoreCase).findFirst().orElse(text);
+            case STRING, PATH, ADDRESSES -> text;
+        };
     }
 
     private boolean isInRange(OptionalLong number) {

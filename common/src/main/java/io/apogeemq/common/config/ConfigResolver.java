@@ -223,6 +223,9 @@ public final class ConfigResolver {
             String shown = new ConfigSetting(key, meant, given.source).shownText();
             notices.doubt(() -> problem(given, extras + "it is read as '" + shown + "'"));
         }
+        if (isPath && meant.isEmpty()) { // often a variable that a template did not fill in
+            notices.doubt(() -> problem(given, "is empty; the default is used"));
+        }
         if (isPath && ODD_PATH.matcher(meant).find()) {
             notices.doubt(() -> problem(given, "is taken literally: '" + meant + "'"));
         }

@@ -79,7 +79,9 @@ public final class ConfigUpdates {
         requireNoNew(conflicts.apply(restarted), conflicts.apply(schema.update(restarted, saved)));
 
         List<String> warnings = new ArrayList<>();
-        Optional<String> unsaved = saved.isEmpty() ? Optional.empty() : write(content, saved);
+        // Whoever embeds a server without a file expects no live change to be saved.
+        boolean isNothingToSave = saved.isEmpty() || (file.isEmpty() && later.isEmpty());
+        Optional<String> unsaved = isNothingToSave ? Optional.empty() : write(content, saved);
         if (unsaved.isEmpty()) {
             warnings.addAll(aboutTheNextStart(current, live.keySet(), later));
         } else if (later.isEmpty()) {

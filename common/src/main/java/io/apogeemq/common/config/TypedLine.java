@@ -16,7 +16,11 @@ import java.util.regex.Pattern;
  */
 record TypedLine(ConfigFile.Entry entry, String literal, boolean isProse) {
     private static final Pattern SPACE = Pattern.compile("\\p{Z}");
-    private static final Pattern INVISIBLE = Pattern.compile("\\p{Cf}");
+
+    /** But for joiners inside a word of a script that needs them. */
+    private static final Pattern INVISIBLE =
+            Pattern.compile("(?!(?<=\\P{ASCII})[\\x{200C}\\x{200D}]\\P{ASCII})\\p{Cf}");
+
     private static final Pattern COMMENT = Pattern.compile("(?s)\\s(#|//\\s).*");
     private static final Pattern QUOTED = Pattern.compile("[\"'\u201C\u2018](.*)[\"'\u201D\u2019]");
 

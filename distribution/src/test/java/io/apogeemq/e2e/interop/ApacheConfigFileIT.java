@@ -33,8 +33,8 @@ class ApacheConfigFileIT {
                 try (PeerProcess witness =
                         PeerProcess.start(
                                 Peer.ROCKETMQ_5, FOLDER.resolve("client"), namesrv.address())) {
-                    witness.play("send-sync");
-                    witness.play("push-concurrent");
+
+                    witness.play("push-concurrent"); // sends, and checks what arrives
                 }
                 assertEquals(List.of(), broker.err(), "every key is known");
             }

@@ -2,10 +2,12 @@ package io.apogeemq.e2e.replication;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendStatus;
 import io.apogeemq.common.message.Message;
@@ -104,6 +106,17 @@ class LiveSettingsTest {
             set(master, "inSyncReplicas", "2");
             assertEquals(SendStatus.SEND_OK, producer.send(Traffic.message(2)).status());
         }
+    }
+
+    @Test
+    void obeysTheBlackList() {
+        BrokerServer broker = group.start("a", "configBlackList=brokerIP1; namesrvAddr");
+
+        String remark =
+                assertThrows(BrokerRefusedException.class, () -> set(broker, "namesrvAddr", ""))
+                        .remark();
+
+        assertEquals("Can not update config in black list.", remark);
     }
 
     private void exchangeRoles(BrokerServer master, BrokerServer slave) {
