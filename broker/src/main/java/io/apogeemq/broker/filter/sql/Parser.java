@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * Builds the condition of an expression by recursive descent.
@@ -28,9 +30,10 @@ import java.util.Map;
  * <p>Threads: confined to one.
  */
 final class Parser {
-    private static final int MAX_DEPTH = 100;
-    private static final int MAX_OPERATORS = 1000; // also limits the depth of the evaluation
+    private static final int MAX_DEPTH = 100; // also limits the depth of the evaluation
+    private static final int MAX_OPERATORS = 1000;
     private static final int MAX_NAMES = 100;
+    private static final Pattern ZERO = Pattern.compile("[0.]+([eE].*)?");
 
     private final Tokenizer tokenizer;
     private final Map<String, Integer> slots = new LinkedHashMap<>(); // from 1 on
@@ -110,24 +113,35 @@ final class Parser {
 
     private Operand equality() {
         Operand left = order();
-        while (true) {
-            Token operator = next;
-            if (operator.is(Kind.EQUAL) || operator.is(Kind.UNEQUAL)) {
-                countOperator();
-                Operand right = order();
-                requireComparable(left, right, operator);
-                Condition equal = Comparisons.equal(left, right);
-                left = operator.is(Kind.EQUAL) ? equal : equal.not();
-            } else if (operator.is(Kind.IS)) {
-                countOperator();
-                boolean isNegated = skip(Kind.NOT);
-                require(Kind.NULL, "NULL");
-                Condition isNull = Comparisons.isNull(left);
-                left = isNegated ? isNull.not() : isNull;
-            } else {
-                return left;
-            }
+        if (!isAtEquality()) {
+            return left;
         }
+        Condition first = equalityOperator(left).apply(left);
+        List<Function<Operand, Condition>> more = new ArrayList<>();
+        while (isAtEquality()) {
+            more.add(equalityOperator(first));
+        }
+        return more.isEmpty() ? first : new Chain(first, more);
+    }
+
+    private boolean isAtEquality() {
+        return next.is(Kind.EQUAL) || next.is(Kind.UNEQUAL) || next.is(Kind.IS);
+    }
+
+    /** Reads an operator with its right side, to be applied to a left side of this kind. */
+    private Function<Operand, Condition> equalityOperator(Operand kindOfLeft) {
+        Token operator = next;
+        countOperator();
+        if (operator.is(Kind.IS)) {
+            boolean isNegated = skip(Kind.NOT);
+            require(Kind.NULL, "NULL");
+            return isNegated ? left -> Comparisons.isNull(left).not() : Comparisons::isNull;
+        }
+        Operand right = order();
+        requireComparable(kindOfLeft, right, operator);
+        return operator.is(Kind.EQUAL)
+                ? left -> Comparisons.equal(left, right)
+                : left -> Comparisons.equal(left, right).not();
     }
 
     private Operand order() {
@@ -308,11 +322,10 @@ final class Parser {
                     literal.index(),
                     literal + " is too large; the largest whole number is " + Long.MAX_VALUE);
         }
-        if (literal.is(Kind.DECIMAL_NUMBER)
-                && (number.value() == 0 || Double.isInfinite(number.value()))) {
+        boolean isTooSmall = number.value() == 0 && !ZERO.matcher(literal.text()).matches();
+        if (literal.is(Kind.DECIMAL_NUMBER) && (isTooSmall || Double.isInfinite(number.value()))) {
             throw new SqlSyntaxException(
-                    literal.index(),
-                    literal + " is outside the range of decimal numbers; zero is written 0");
+                    literal.index(), literal + " is outside the range of decimal numbers");
         }
         return number;
     }

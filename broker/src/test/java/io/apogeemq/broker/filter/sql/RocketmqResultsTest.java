@@ -41,6 +41,9 @@ class RocketmqResultsTest {
                     // Properties can't be empty: RocketMQ's broker would skip this one.
                     "e IS NULL",
                     "e = ''",
+                    // RocketMQ refuses zero as a decimal number.
+                    "a > 0.0",
+                    "z = 0e0",
                     // Java's notations for numbers are no decimal numbers to us.
                     "fd = 5.0",
                     "fd > 4.5",

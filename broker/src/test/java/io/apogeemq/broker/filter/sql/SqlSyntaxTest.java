@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Collections;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -43,7 +44,7 @@ class SqlSyntaxTest {
                 "a NOT = 5               |  7 | unexpected '='; NOT behind a value needs BETWEEN, IN, CONTAINS, STARTSWITH or ENDSWITH",
                 "a BETWEEN 9 AND 1       |  3 | BETWEEN needs the lower number first; nothing can match",
                 "a = 9223372036854775808 |  5 | '9223372036854775808' is too large; the largest whole number is 9223372036854775807",
-                "a > 0.0                 |  5 | '0.0' is outside the range of decimal numbers; zero is written 0",
+                "a > 1e-400              |  5 | '1e-400' is outside the range of decimal numbers",
                 "TRUE AND 5              | 10 | expected a condition, but found a number or text alone",
             })
     void namesPositionAndReason(String expression, int position, String reason) {
@@ -85,5 +86,32 @@ class SqlSyntaxTest {
         assertFalse(SqlFilters.accepts(ids + ")", Map.of("id", "3000")));
         assertTrue(SqlFilters.accepts(alternatives, Map.of("a", "6")));
         assertFalse(SqlFilters.accepts(chain, Map.of("a", "6")));
+    }
+
+    @Test
+    void zeroMayBeWrittenAsADecimalNumber() {
+        for (String zero : new String[] {"0.0", "-0.00", ".0", "0.", "0e0", "0.0E12"}) {
+            assertTrue(SqlFilters.accepts("a > " + zero, Map.of("a", "0.5")), zero);
+            assertTrue(SqlFilters.accepts("a = " + zero, Map.of("a", "0")), zero);
+        }
+    }
+
+    @Test
+    void theLongestChainsNeedLittleStack() throws Exception {
+        assertAcceptsOnStack(200, "a=1" + " <> FALSE".repeat(999));
+        assertAcceptsOnStack(200, "a=1" + " IS NOT NULL".repeat(999));
+    }
+
+    @Test
+    void theDeepestExpressionLeavesRoomOnAServerStackOf512Kib() throws Exception {
+        assertAcceptsOnStack(
+                384,
+                "(a=2 OR a=1 AND ".repeat(99) + "a=1" + (" <> FALSE".repeat(6) + ")").repeat(99));
+    }
+
+    private static void assertAcceptsOnStack(long kib, String expression) throws Exception {
+        var accepts = new FutureTask<>(() -> SqlFilters.accepts(expression, Map.of("a", "1")));
+        new Thread(null, accepts, "small-stack", kib * 1024).start();
+        assertTrue(accepts.get());
     }
 }
