@@ -27,15 +27,16 @@ final class BatchLimit {
     }
 
     /** Creates a batch with this first message. */
-    SendBatch open(PendingSend first, int expectedBytes) {
+    SendBatch open(PendingSend first, int maxMessages, int expectedBytes) {
         Learned less = learned;
         if (less == null) {
-            return new SendBatch(first, messages, bytes, expectedBytes);
+            return new SendBatch(first, Math.min(messages, maxMessages), bytes, expectedBytes);
         }
         if (clock.nanoTime() - less.untilNanos >= 0) {
             learned = null;
         }
-        return new SendBatch(first, less.messages, less.bytes, expectedBytes);
+        return new SendBatch(
+                first, Math.min(less.messages, maxMessages), less.bytes, expectedBytes);
     }
 
     /** Called when a broker refused a batch of this size, but stored the same messages in halves. */

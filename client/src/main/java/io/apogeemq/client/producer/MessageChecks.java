@@ -20,6 +20,25 @@ final class MessageChecks {
                     PropertyKeys.UNIQUE_KEY,
                     PropertyKeys.SHARDING_KEY);
 
+    /** What a message that is sent on may have, without asking anything of the broker. */
+    private static final Set<String> LEFT_BY_DELIVERY =
+            Set.of(
+                    PropertyKeys.CLUSTER,
+                    PropertyKeys.REGION,
+                    PropertyKeys.TRACE_ON,
+                    PropertyKeys.MIN_OFFSET,
+                    PropertyKeys.MAX_OFFSET,
+                    PropertyKeys.REAL_TOPIC,
+                    PropertyKeys.REAL_QUEUE_ID,
+                    PropertyKeys.RETRY_TOPIC,
+                    PropertyKeys.ORIGIN_MESSAGE_ID,
+                    PropertyKeys.DLQ_ORIGIN_TOPIC,
+                    PropertyKeys.DLQ_ORIGIN_MESSAGE_ID,
+                    PropertyKeys.REDRIVEN_FROM,
+                    PropertyKeys.REDRIVEN_MESSAGE_ID,
+                    PropertyKeys.PRODUCER_GROUP,
+                    PropertyKeys.TRANSACTION_ID);
+
     private MessageChecks() {}
 
     /** Throws if the message can't be sent to its topic. */
@@ -74,14 +93,20 @@ final class MessageChecks {
                                 + "' has messages with waitStoreOk true and false; send one batch"
                                 + " for each");
             }
-            if (isDelayed(message.properties())
-                    || message.properties().has(PropertyKeys.TRANSACTION_PREPARED)) {
+            if (hasToWait(message.properties())) {
                 throw new InvalidMessageException(
                         "batch to topic '"
                                 + first.topic()
                                 + "' has a delayed or transactional message; send it alone");
             }
         }
+    }
+
+    /** Not true of a received message that has its delay or transaction behind it. */
+    private static boolean hasToWait(MessageProperties properties) {
+        return (isDelayed(properties) || properties.has(PropertyKeys.TRANSACTION_PREPARED))
+                && !properties.has(PropertyKeys.REAL_TOPIC)
+                && !properties.has(PropertyKeys.TRANSACTION_ID);
     }
 
     /** Throws if the encoded properties don't fit into a record. */
@@ -120,7 +145,8 @@ final class MessageChecks {
                         .anyName(
                                 name ->
                                         PropertyKeys.isReserved(name)
-                                                && !KEPT_IN_BATCHES.contains(name));
+                                                && !KEPT_IN_BATCHES.contains(name)
+                                                && !LEFT_BY_DELIVERY.contains(name));
     }
 
     static boolean isDelayed(MessageProperties properties) {

@@ -25,8 +25,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * messages of            requests under way         queue
  * a selected queue       one, so they stay in       the selected one, for all attempts
  *                        order whatever happens
- * no selected queue      one for each broker,       the next one for each request, of a broker
- *                        and all full batches       without a request if possible
+ * no selected queue      one for each broker,       of a broker with few requests under way,
+ *                        and all full batches       see {@link QueueSpread}
  * </pre>
  *
  * <p>If a broker refuses a batch, its halves follow, so that in the end only the message that was
@@ -51,6 +51,7 @@ final class SendLine {
     private final ReentrantLock lock = new ReentrantLock();
     private final Deque<SendBatch> waiting = new ArrayDeque<>(); // guarded by lock
     private final List<SendBatch> underWay = new ArrayList<>(); // guarded by lock
+    private final QueueSpread spread = new QueueSpread(); // guarded by lock
     private boolean starting; // guarded by lock; a thread is starting requests
     private int brokers = 1; // guarded by lock; with queues to send to
     private boolean hasSeveralQueues; // guarded by lock
@@ -76,8 +77,12 @@ final class SendLine {
         lock.lock();
         try {
             SendBatch last = waiting.peekLast();
+            if (last == null && underWay.isEmpty()) {
+                spread.restart();
+            }
+            spread.added();
             if (last == null || !last.add(send)) {
-                waiting.addLast(limit.open(send, expectedBytes));
+                waiting.addLast(limit.open(send, share(), expectedBytes));
             }
             leaving = starting ? null : next();
             if (leaving == null) {
@@ -89,6 +94,14 @@ final class SendLine {
             lock.unlock();
         }
         startFrom(leaving);
+    }
+
+    /** How many messages one queue may get in the next batch. Call with the lock. */
+    private int share() {
+        TopicRoute route =
+                selected.isPresent() ? null : sender.routes().cachedForSending(topic).orElse(null);
+        int queues = route == null ? 0 : route.publishQueues().size();
+        return queues > 1 ? spread.maxBatch(queues) : Integer.MAX_VALUE;
     }
 
     /** Starts what may leave now. */
@@ -126,7 +139,7 @@ final class SendLine {
         while (!waiting.isEmpty() && mayLeave(waiting.peekFirst())) {
             SendBatch batch = waiting.pollFirst().withoutSettled();
             if (batch != null) {
-                batch.setQueue(selected.orElseGet(this::nextQueue));
+                batch.setQueue(selected.isPresent() ? selected.get() : nextQueue(batch));
                 expectedBytes = Math.max(FIRST_EXPECTED_BYTES, batch.bytes() + batch.bytes() / 4);
                 underWay.add(batch);
                 return batch;
@@ -160,23 +173,26 @@ final class SendLine {
     }
 
     /** Null if the route was lost: the attempt will look for it. */
-    private MessageQueue nextQueue() {
+    private MessageQueue nextQueue(SendBatch batch) {
         TopicRoute route = sender.routes().cachedForSending(topic).orElse(null);
         if (route == null || route.publishQueues().isEmpty()) {
             return null;
         }
         brokers = route.publishBrokers();
         hasSeveralQueues = route.publishQueues().size() > 1;
-        return sender.rotation().takeIdle(route.publishQueues(), this::isBusy);
+        int turn = sender.rotation().takeIdle(route.publishQueues(), this::isBusy);
+        return spread.take(route.publishQueues(), turn, batch.sends().size());
     }
 
+    /** Whether a broker has more requests under way than the average, as one that hangs soon has. */
     private boolean isBusy(String brokerName) {
+        int requests = 0;
         for (SendBatch batch : underWay) {
             if (batch.queue() != null && batch.queue().brokerName().equals(brokerName)) {
-                return true;
+                requests++;
             }
         }
-        return false;
+        return requests > underWay.size() / brokers;
     }
 
     private void start(SendBatch batch) {

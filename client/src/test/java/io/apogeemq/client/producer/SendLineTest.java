@@ -16,6 +16,8 @@ import io.apogeemq.client.error.TimedOutException;
 import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
 import io.apogeemq.common.message.Message;
+import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -23,6 +25,7 @@ import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
@@ -34,6 +37,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How messages that are sent one by one gather in batches, and part again. */
 class SendLineTest {
@@ -128,6 +133,77 @@ class SendLineTest {
             assertEquals(List.of("b", "c", "d"), sent(1));
             assertEquals(RequestCode.SEND_MESSAGE_V2, broker.sends().get(0).code());
             assertEquals(RequestCode.SEND_BATCH_MESSAGE, broker.sends().get(1).code());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, 8", "100, 8", "4000, 64"})
+    void noQueueGetsMoreThanTwiceItsShareOfABurst(int messages, int queues) {
+        nameServer.addTopic("orders", queues, broker);
+        try (Producer producer = builder().build()) {
+            for (int burst = 0; burst < 2; burst++) {
+                broker.next(held);
+                var sends = sendAll(producer, SendOptions.DEFAULT, "m".repeat(messages).split(""));
+                held.answer();
+
+                int[] counts = new int[queues];
+                sends.forEach(send -> counts[send.join().queue().queueId()]++);
+                assertTrue(
+                        IntStream.of(counts).allMatch(count -> count <= 2 * messages / queues),
+                        Arrays.toString(counts));
+            }
+            assertTrue(broker.sends().size() < messages / 2, "still in batches");
+        }
+    }
+
+    @Test
+    void topicsThatTakeTurnsUseAllTheirQueues() {
+        nameServer.addTopic("bills", 4, broker);
+        try (Producer producer = builder().build()) {
+            Set<MessageQueue> used = new HashSet<>();
+            for (int i = 0; i < 4; i++) {
+                used.add(producer.send(message("a")).queue());
+                used.add(producer.send(message("a").withTopic("bills")).queue());
+            }
+
+            assertEquals(8, used.size());
+        }
+    }
+
+    @Test
+    void theTurnsOfAFailedBrokerGoToAllQueuesOfTheNext() {
+        try (FakeBroker failed = new FakeBroker("broker-b", loops)) {
+            failed.always(FakeBroker.hangUp());
+            nameServer.addTopic("orders", 8, broker, failed);
+            try (Producer producer = builder().build()) {
+                int[] counts = new int[8];
+                for (int i = 0; i < 80; i++) {
+                    counts[producer.send(message("a")).queue().queueId()]++;
+                }
+
+                assertTrue(
+                        IntStream.of(counts).allMatch(count -> count <= 20),
+                        Arrays.toString(counts));
+            }
+        }
+    }
+
+    @Test
+    void receivedMessagesKeepTheirOrderInASelectedQueue() {
+        broker.next(held);
+        Message received =
+                message("b")
+                        .withProperties(
+                                MessageProperties.parse(
+                                        "CLUSTER\1c\2MSG_REGION\1r\2RETRY_TOPIC\1t\2"));
+        try (Producer producer = builder().build()) {
+            producer.sendAsync(message("a"), TO_FIRST_QUEUE);
+            producer.sendAsync(received, TO_FIRST_QUEUE);
+            var last = producer.sendAsync(message("c"), TO_FIRST_QUEUE);
+            held.answer();
+            last.join();
+
+            assertEquals(List.of("b", "c"), sent(1));
         }
     }
 

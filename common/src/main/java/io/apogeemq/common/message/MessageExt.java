@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.zip.CRC32;
 
 /**
@@ -34,6 +35,19 @@ public record MessageExt(
         byte[] body,
         MessageProperties properties,
         int storedBytes) { // length of the whole record
+
+    /** The reserved properties that belong to the message, and not to one delivery of it. */
+    private static final Set<String> SENT_ON =
+            Set.of(
+                    PropertyKeys.TAGS,
+                    PropertyKeys.KEYS,
+                    PropertyKeys.UNIQUE_KEY,
+                    PropertyKeys.SHARDING_KEY,
+                    PropertyKeys.BUYER_ID,
+                    PropertyKeys.TRACE_CONTEXT,
+                    PropertyKeys.CORRELATION_ID,
+                    PropertyKeys.REPLY_TO_CLIENT,
+                    PropertyKeys.TTL);
 
     public MessageExt {
         requireNonNull(topic, "topic");
@@ -99,6 +113,29 @@ public record MessageExt(
                 plainBody,
                 properties,
                 reconsumeTimes);
+    }
+
+    /**
+     * The message for sending it on: with its id, body, flag, tags, keys and the application's
+     * properties, but without its delay, transaction and retries. A request can still be answered.
+     *
+     * @throws IllegalStateException if the body is still compressed
+     */
+    public Message toMessage(String newTopic) {
+        if (isCompressed()) {
+            throw new IllegalStateException(
+                    "message '"
+                            + msgId()
+                            + "' is still compressed: raise the consumer's maxBodyBytes, or use withPlainBody");
+        }
+        MessageProperties.Builder kept = properties.toBuilder();
+        properties.forEach(
+                (name, value) -> {
+                    if (PropertyKeys.isReserved(name) && !SENT_ON.contains(name)) {
+                        kept.remove(name);
+                    }
+                });
+        return Message.builder(newTopic).flag(flag).body(body).build().withProperties(kept.build());
     }
 
     public MessageExt withTopic(String newTopic) {
