@@ -4,6 +4,7 @@ import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.PropertyScanner;
 import io.apogeemq.common.message.SysFlag;
+import io.apogeemq.common.topic.TopicName;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
@@ -22,10 +23,6 @@ public record Copy(
         int sysFlag,
         int reconsumeTimes,
         byte[] properties) {
-    private static final byte[] REAL_TOPIC =
-            PropertyKeys.REAL_TOPIC.getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] REAL_QUEUE_ID =
-            PropertyKeys.REAL_QUEUE_ID.getBytes(StandardCharsets.US_ASCII);
 
     /** A copy to another queue without other changes. */
     public static Copy of(SourceRecord source, String topic, int queueId) {
@@ -46,7 +43,9 @@ public record Copy(
             return Optional.empty();
         }
         try {
-            return Optional.of(of(source, topic, Integer.parseInt(queueId)));
+            Copy copy = of(source, topic, Integer.parseInt(queueId));
+            // The delay of a retry is not the application's: it must not count if that sends it on.
+            return Optional.of(TopicName.isRetry(topic) ? copy.without(PropertyKeys.DELAY) : copy);
         } catch (NumberFormatException e) {
             return Optional.empty();
         }
@@ -56,11 +55,12 @@ public record Copy(
         return new Copy(source, topic, queueId, sysFlag, reconsumeTimes, changed.encodeToBytes());
     }
 
-    /** Without the properties that name the queue it was sent to. */
-    public Copy withoutRealQueue() {
-        byte[] kept =
-                PropertyScanner.without(
-                        PropertyScanner.without(properties, REAL_TOPIC), REAL_QUEUE_ID);
+    /** Without the properties of these names. */
+    public Copy without(String... names) {
+        byte[] kept = properties;
+        for (String name : names) {
+            kept = PropertyScanner.without(kept, name.getBytes(StandardCharsets.US_ASCII));
+        }
         return new Copy(source, topic, queueId, sysFlag, reconsumeTimes, kept);
     }
 

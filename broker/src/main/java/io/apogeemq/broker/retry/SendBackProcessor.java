@@ -259,10 +259,13 @@ public final class SendBackProcessor implements RequestProcessor {
                         .remove(PropertyKeys.DELAY)
                         .remove(PropertyKeys.REAL_TOPIC)
                         .remove(PropertyKeys.REAL_QUEUE_ID);
-        if (!properties.has(PropertyKeys.RETRY_TOPIC)) {
+        // A message that was sent on may still name the origin of its earlier retries.
+        boolean isFirst =
+                !TopicName.isRetry(message.topic()) && !TopicName.isDeadLetter(message.topic());
+        if (isFirst || !properties.has(PropertyKeys.RETRY_TOPIC)) {
             changed.put(PropertyKeys.RETRY_TOPIC, message.topic());
         }
-        if (!properties.has(PropertyKeys.ORIGIN_MESSAGE_ID)) {
+        if (isFirst || !properties.has(PropertyKeys.ORIGIN_MESSAGE_ID)) {
             changed.put(PropertyKeys.ORIGIN_MESSAGE_ID, message.offsetId());
         }
         return changed;

@@ -56,15 +56,6 @@ final class IllegalMessage extends RuntimeException {
                         + ": deliver it earlier, or raise the setting");
     }
 
-    static IllegalMessage unknownDelayLevel(long level, int levels) {
-        return new IllegalMessage(
-                "delay level '"
-                        + level
-                        + "' does not exist: use 1 to "
-                        + levels
-                        + ", or change messageDelayLevel");
-    }
-
     static IllegalMessage notANumber(String name, String value) {
         return new IllegalMessage(
                 "property " + name + " '" + shortened(value) + "' is not an integer");
@@ -91,13 +82,6 @@ final class IllegalMessage extends RuntimeException {
         return new IllegalMessage(
                 "a transactional message needs the property PGROUP: only that producer group can"
                         + " end the transaction");
-    }
-
-    static IllegalMessage reservedInBatch(String name) {
-        return new IllegalMessage(
-                "property '"
-                        + shortened(name)
-                        + "' of a message in the batch is reserved for brokers: leave it out");
     }
 
     static IllegalMessage batchToRetryTopic(String topic) {

@@ -17,7 +17,7 @@ final class PropertyNames {
     enum Treatment {
         /** Application property: stored. */
         KEEP,
-        /** Reserved for brokers: removed. */
+        /** Set by brokers, or by the consumer of a message that is sent on: removed. */
         DROP,
         /** The unique key. */
         UNIQUE_KEY,
@@ -45,6 +45,9 @@ final class PropertyNames {
                                     PropertyKeys.CLUSTER,
                                     PropertyKeys.REGION,
                                     PropertyKeys.TRACE_ON,
+                                    PropertyKeys.MIN_OFFSET,
+                                    PropertyKeys.MAX_OFFSET,
+                                    PropertyKeys.CONSUME_START_TIME,
                                     PropertyKeys.POP_CHECKPOINT,
                                     PropertyKeys.POP_CHECKPOINT_OFFSET,
                                     PropertyKeys.FIRST_POP_TIME,

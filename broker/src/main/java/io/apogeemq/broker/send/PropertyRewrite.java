@@ -25,6 +25,7 @@ final class PropertyRewrite {
     private static final int MIN_ENTRY_BYTES = 3;
     private static final int USUAL_BYTES = 512;
     private static final byte[] UNIQUE_KEY_NAME = ascii(PropertyKeys.UNIQUE_KEY);
+    private static final byte[] DELAY = ascii(PropertyKeys.DELAY);
     private static final byte[] TIMER_OUT = ascii(PropertyKeys.TIMER_OUT_MS);
     private static final byte[] REAL_TOPIC = ascii(PropertyKeys.REAL_TOPIC);
     private static final byte[] REAL_QUEUE_ID = ascii(PropertyKeys.REAL_QUEUE_ID);
@@ -227,6 +228,15 @@ final class PropertyRewrite {
     /** The delay level that the producer asks for; 0: none. */
     long delayLevel() {
         return delayLevel;
+    }
+
+    /** Lowers the delay level to the last one, since applications count upwards, and returns it. */
+    int limitDelayLevel(int lastLevel) {
+        if (delayLevel > lastLevel) {
+            delayLevel = lastLevel;
+            append(DELAY, ascii(Integer.toString(lastLevel))); // of equal names the last counts
+        }
+        return (int) delayLevel;
     }
 
     /** Whether this is the half message of a transaction. */

@@ -67,7 +67,6 @@ public final class SendProcessor implements RequestProcessor {
     private final SendReply replies;
     private final Clock clock;
     private final HostAddress storeHost;
-    private final PlainMessages plainMessages;
     private final ThreadLocal<SendScratch> scratch;
 
     /**
@@ -105,7 +104,6 @@ public final class SendProcessor implements RequestProcessor {
         this.storeHost = HostAddress.of(ip.getAddress(), identity.advertisedPort());
         PropertyNames names = new PropertyNames();
         DeliveryTime deliveryTime = new DeliveryTime(clock);
-        this.plainMessages = new PlainMessages(names, deliveryTime);
         UniqueKeys uniqueKeys =
                 new UniqueKeys(
                         ip,
@@ -120,7 +118,8 @@ public final class SendProcessor implements RequestProcessor {
                         () ->
                                 new SendScratch(
                                         new PropertyRewrite(
-                                                names, uniqueKeys, deliveryTime, suffix)));
+                                                names, uniqueKeys, deliveryTime, suffix),
+                                        new BatchRewrite(names, deliveryTime, suffix)));
     }
 
     @Override
@@ -191,7 +190,7 @@ public final class SendProcessor implements RequestProcessor {
         ByteBuffer body = body(request);
         int level =
                 properties.delayLevel() > 0 && !TopicName.isDeadLetter(header.topic())
-                        ? delayLevel(header.topic(), properties)
+                        ? properties.limitDelayLevel(config.delayLevels())
                         : 0;
         long dueMillis = level > 0 ? NOW : dueMillis(header.topic(), properties);
         boolean isHalf = properties.isTransactional() && !TopicName.isRetry(header.topic());
@@ -265,15 +264,6 @@ public final class SendProcessor implements RequestProcessor {
         }
     }
 
-    private int delayLevel(String topic, PropertyRewrite properties) {
-        long asked = properties.delayLevel();
-        boolean isKnown = asked <= config.delayLevels();
-        if (!isKnown && !TopicName.isRetry(topic)) {
-            throw IllegalMessage.unknownDelayLevel(asked, config.delayLevels());
-        }
-        return (int) Math.min(asked, config.delayLevels()); // consumers count the attempts upwards
-    }
-
     /** When a message is to be delivered, or {@link #NOW}. */
     private long dueMillis(String topic, PropertyRewrite properties) {
         long due = properties.dueMillis();
@@ -323,7 +313,7 @@ public final class SendProcessor implements RequestProcessor {
                         storeHost,
                         header.reconsumeTimes(),
                         body,
-                        plainMessages);
+                        scratch.get().batches());
         BatchOutcome outcome = publishNow ? store.appendBatch(batch) : store.stageBatch(batch);
         if (outcome instanceof BatchOutcome.Appended appended) {
             stats.sent(

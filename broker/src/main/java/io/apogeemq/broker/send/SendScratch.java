@@ -14,16 +14,22 @@ final class SendScratch {
     private static final int ADDRESSES = 64;
 
     private final PropertyRewrite properties;
+    private final BatchRewrite batches;
     private final AppendReceipt receipt = new AppendReceipt();
     private final InetSocketAddress[] peers = new InetSocketAddress[ADDRESSES];
     private final HostAddress[] hosts = new HostAddress[ADDRESSES];
 
-    SendScratch(PropertyRewrite properties) {
+    SendScratch(PropertyRewrite properties, BatchRewrite batches) {
         this.properties = properties;
+        this.batches = batches;
     }
 
     PropertyRewrite properties() {
         return properties;
+    }
+
+    BatchRewrite batches() {
+        return batches;
     }
 
     /** Receives the result of the current append. */

@@ -60,12 +60,18 @@ record HalfRecord(SourceRecord record) {
         }
     }
 
-    /** The message as consumers get it; empty if the record names no topic. */
+    /**
+     * The message as consumers get it; empty if the record names no topic. With TRAN_MSG, sending it
+     * on would open a transaction that nobody ends.
+     */
     Optional<Copy> committed() {
         return Copy.toRealTopic(record)
                 .map(
                         copy ->
-                                copy.withoutRealQueue()
+                                copy.without(
+                                                PropertyKeys.REAL_TOPIC,
+                                                PropertyKeys.REAL_QUEUE_ID,
+                                                PropertyKeys.TRANSACTION_PREPARED)
                                         .withSysFlag(
                                                 SysFlag.withTransactionType(
                                                         copy.sysFlag(), TransactionType.COMMIT)));

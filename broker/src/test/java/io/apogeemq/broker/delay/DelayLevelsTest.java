@@ -150,16 +150,19 @@ class DelayLevelsTest {
     }
 
     @Test
-    void refusesALevelThatDoesNotExistAndNamesTheLastOne() {
-        try (BrokerFixture broker = new BrokerFixture(directory)) {
+    void takesTheLastLevelForHigherOnes() {
+        try (BrokerFixture broker = new BrokerFixture(directory, "messageDelayLevel=1h 0s")) {
             broker.createTopic("Orders", 1, 6);
 
-            Answer answer = broker.send("Orders", 0, "DELAY\00119\2");
+            for (long level : new long[] {3, 19, Integer.MAX_VALUE, (1L << 32) + 1}) {
+                Answer answer = broker.send("Orders", 0, "DELAY\1" + level + "\2");
+                assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
+            }
 
-            assertEquals(ResponseCode.MESSAGE_ILLEGAL, answer.code());
-            assertEquals(
-                    "delay level '19' does not exist: use 1 to 18, or change messageDelayLevel",
-                    answer.remark());
+            broker.awaitVisible("Orders", 0, 4);
+            for (MessageExt message : broker.pull("Orders", 0, 0).messages()) {
+                assertEquals("2", message.properties().getOr(PropertyKeys.DELAY, ""));
+            }
         }
     }
 

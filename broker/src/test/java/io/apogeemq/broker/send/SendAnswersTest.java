@@ -213,7 +213,7 @@ class SendAnswersTest {
     @CsvSource(
             delimiter = ';',
             value = {
-                "DELAY; 99; 13",
+                "DELAY; 99; 0",
                 "DELAY; 1; 0",
                 "DELAY; 0; 0",
                 "DELAY; -3; 0",

@@ -83,7 +83,7 @@ class StoredMessagesTest {
         try (BrokerFixture broker = new BrokerFixture(directory)) {
             broker.createTopic("B", 1, 6);
             List<byte[]> bad = new ArrayList<>();
-            bad.add(batchOf("ok", "", "ok", "INNER_NUM\1x\2INNER_BASE\1" + "0\2"));
+            bad.add(batchOf("ok", "", "ok", "CLUSTER\1c\2TIMER_DELAY_SEC\1" + "9\2"));
             bad.add(batchOf("ok", "", "ok", "DELAY\1" + "3\2"));
             bad.add(batchOf("ok", "", "ok", "TRAN_MSG\1true\2"));
             bad.add(batchOf("ok", "", "", ""));

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -209,6 +210,34 @@ class ApacheClientIT {
             witness.begin("read-trace");
             witness.say(sent.messageId());
             witness.end("read-trace");
+        }
+    }
+
+    @Order(5)
+    @Test
+    void sendsOnWhatItHasReceived() {
+        assumeTrue(
+                servers instanceof OurServers, "Apache's broker keeps the committed one waiting");
+        witness.play("send-on");
+    }
+
+    @Order(5)
+    @Test
+    void tracesEveryMessageOfOurBatches() {
+        assumeTrue(servers instanceof OurServers, "Apache's broker adds no properties to batches");
+        try (OurClients clients = new OurClients(servers.nameServers())) {
+            String topic = clients.newTopic(1);
+            Producer producer = clients.producer();
+            var sends =
+                    IntStream.range(0, 200)
+                            .mapToObj(i -> producer.sendAsync(OurClients.message(topic, i)))
+                            .toList();
+
+            witness.begin("trace-burst");
+            witness.say(topic);
+            witness.say(
+                    String.join(",", sends.stream().map(send -> send.join().messageId()).toList()));
+            witness.end("trace-burst");
         }
     }
 

@@ -1,7 +1,7 @@
 package io.apogeemq.store.append;
 
 /**
- * Validates the messages of a batch while they are encoded, before anything is stored, so that
+ * Validates and completes the messages of a batch while they are encoded, before anything is stored, so that
  * their properties are parsed only once.
  *
  * <p>A method rejects the batch by throwing a {@link RuntimeException}, which the append rethrows.
@@ -40,4 +40,18 @@ public interface BatchCheck {
      * either may be missing. Never called for tag and keys.
      */
     void property(byte[] text, int start, int end);
+
+    /** How much longer {@link #rewrite} can make the properties of a message. */
+    default int maxAddedBytes() {
+        return 0;
+    }
+
+    /**
+     * Changes the checked properties {@code text[start .. end)} in place, except tag and keys.
+     *
+     * @return their new end
+     */
+    default int rewrite(byte[] text, int start, int end) {
+        return end;
+    }
 }

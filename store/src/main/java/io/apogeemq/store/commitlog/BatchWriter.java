@@ -3,6 +3,7 @@ package io.apogeemq.store.commitlog;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.common.message.SysFlag;
 import io.apogeemq.store.append.BatchAppendRequest;
+import io.apogeemq.store.append.BatchCheck;
 import io.apogeemq.store.append.RefusalReason;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -37,6 +38,7 @@ final class BatchWriter {
     private int[] restFactors = new int[64];
 
     private int count;
+    private int bytesLeft; // of the maximum size of a batch
     private int headerBytes; // of every record of the batch
     private int storeTimestampAt;
     private RefusalReason problem = RefusalReason.MALFORMED_BATCH;
@@ -49,9 +51,12 @@ final class BatchWriter {
     /**
      * Encodes all records and runs the request's check on each message.
      *
+     * @param maxBatchBytes limit for the records, without what the check adds to them
+     * @param fileRoomBytes limit for the records as they are stored
      * @return false if the batch can't be stored; {@link #problem} says why
      */
-    boolean compose(BatchAppendRequest request, byte[] topic, int maxBatchBytes) {
+    boolean compose(
+            BatchAppendRequest request, byte[] topic, int maxBatchBytes, int fileRoomBytes) {
         ByteBuffer in = request.encoded();
         int at = in.position();
         int end = in.limit();
@@ -61,6 +66,7 @@ final class BatchWriter {
         }
         count = 0;
         starts[0] = 0;
+        bytesLeft = maxBatchBytes;
         storeTimestampAt = RecordLayout.storeTimestamp(request.bornHost().byteCount());
         while (at < end) {
             int size = end - at < SUB_HEADER_BYTES + 2 ? -1 : in.getInt(at);
@@ -69,8 +75,15 @@ final class BatchWriter {
                         RefusalReason.MALFORMED_BATCH,
                         "message " + count + " of the batch does not fit into it");
             }
-            if (!composeOne(request, topic, at, size, maxBatchBytes)) {
+            if (!composeOne(request, topic, at, size)) {
                 return false;
+            }
+            if (bytesLeft < 0 || starts[count] > fileRoomBytes) {
+                return refuse(
+                        RefusalReason.MESSAGE_TOO_LARGE,
+                        "the records of the batch need more than the allowed '"
+                                + (bytesLeft < 0 ? maxBatchBytes : fileRoomBytes)
+                                + "' bytes: send smaller batches");
             }
             at += size;
         }
@@ -100,8 +113,7 @@ final class BatchWriter {
         }
     }
 
-    private boolean composeOne(
-            BatchAppendRequest request, byte[] topic, int at, int size, int maxBatchBytes) {
+    private boolean composeOne(BatchAppendRequest request, byte[] topic, int at, int size) {
         ByteBuffer in = request.encoded();
         int bodyLength = in.getInt(at + 16);
         if (bodyLength < 0 || bodyLength > size - SUB_HEADER_BYTES - 2) {
@@ -121,9 +133,38 @@ final class BatchWriter {
                             + "'");
         }
         request.check().message(count, bodyLength);
+        if (count + 1 == starts.length) {
+            starts = Arrays.copyOf(starts, starts.length * 2);
+            keys = Arrays.copyOf(keys, keys.length * 2);
+            restCrcs = Arrays.copyOf(restCrcs, restCrcs.length * 2);
+            restFactors = Arrays.copyOf(restFactors, restFactors.length * 2);
+        }
+        return encode(request, topic, at, bodyLength, propertiesLength);
+    }
+
+    private boolean encode(
+            BatchAppendRequest request, byte[] topic, int at, int bodyLength, int sentLength) {
+        ByteBuffer in = request.encoded();
+        BatchCheck check = request.check();
         int start = starts[count];
-        byte lastByte = propertiesLength == 0 ? 0 : in.get(at + size - 1);
-        int endBytes = RecordWriter.addedBytes(withCrc, propertiesLength, lastByte);
+        int properties =
+                start
+                        + RecordLayout.recordBytes(
+                                request.bornHost().byteCount(),
+                                request.storeHost().byteCount(),
+                                bodyLength,
+                                topic.length,
+                                0);
+        records =
+                RecordWriter.atLeast(
+                        records,
+                        properties + sentLength + check.maxAddedBytes() + 1 + RecordCrc.BYTES);
+        byte[] to = records;
+        in.get(at + SUB_HEADER_BYTES + bodyLength + 2, to, properties, sentLength);
+        keysOf(count).read(request.topic(), to, properties, sentLength, check);
+        int propertiesEnd = check.rewrite(to, properties, properties + sentLength);
+        int propertiesLength = propertiesEnd - properties;
+        int endBytes = RecordWriter.addedBytes(withCrc, propertiesLength, to[propertiesEnd - 1]);
         if (propertiesLength + endBytes > RecordLayout.MAX_PROPERTIES_BYTES) {
             return refuse(
                     RefusalReason.PROPERTIES_TOO_LARGE,
@@ -135,45 +176,7 @@ final class BatchWriter {
                             + (RecordLayout.MAX_PROPERTIES_BYTES - RecordLayout.RECORD_CRC_BYTES)
                             + " are allowed");
         }
-        int recordBytes =
-                RecordLayout.recordBytes(
-                        request.bornHost().byteCount(),
-                        request.storeHost().byteCount(),
-                        bodyLength,
-                        topic.length,
-                        propertiesLength + endBytes);
-        if ((long) start + recordBytes > maxBatchBytes) {
-            return refuse(
-                    RefusalReason.MESSAGE_TOO_LARGE,
-                    "the records of the batch need more than the allowed '"
-                            + maxBatchBytes
-                            + "' bytes: send smaller batches");
-        }
-        if (count + 1 == starts.length) {
-            starts = Arrays.copyOf(starts, starts.length * 2);
-            keys = Arrays.copyOf(keys, keys.length * 2);
-            restCrcs = Arrays.copyOf(restCrcs, restCrcs.length * 2);
-            restFactors = Arrays.copyOf(restFactors, restFactors.length * 2);
-        }
-        starts[count + 1] = start + recordBytes;
-        encode(request, topic, at, bodyLength, propertiesAt, propertiesLength, endBytes);
-        count++;
-        return true;
-    }
-
-    private void encode(
-            BatchAppendRequest request,
-            byte[] topic,
-            int at,
-            int bodyLength,
-            int propertiesAt,
-            int propertiesLength,
-            int endBytes) {
-        ByteBuffer in = request.encoded();
-        int start = starts[count];
-        int end = starts[count + 1];
-        records = RecordWriter.atLeast(records, end);
-        byte[] to = records;
+        int end = propertiesEnd + endBytes;
         int flag = in.getInt(at + 12);
         if (count == 0) {
             headerBytes = writeHeader(request, flag);
@@ -183,11 +186,8 @@ final class BatchWriter {
         }
         int body = start + headerBytes;
         in.get(at + SUB_HEADER_BYTES, to, body, bodyLength);
-        int properties =
-                RecordWriter.writeTopic(to, body + bodyLength, topic, propertiesLength + endBytes);
-        in.get(propertiesAt, to, properties, propertiesLength);
-        keysOf(count).read(request.topic(), to, properties, propertiesLength, request.check());
-        RecordWriter.putEnd(to, properties + propertiesLength, endBytes);
+        RecordWriter.writeTopic(to, body + bodyLength, topic, propertiesLength + endBytes);
+        RecordWriter.putEnd(to, propertiesEnd, endBytes);
         RecordWriter.putSizes(
                 to,
                 start,
@@ -196,6 +196,9 @@ final class BatchWriter {
                 crc.of(to, body, bodyLength) & Integer.MAX_VALUE,
                 headerBytes,
                 bodyLength);
+        bytesLeft -= end - start - Math.max(0, propertiesLength - sentLength);
+        starts[++count] = end;
+        return true;
     }
 
     /** Writes the header of the first record; returns its length. */

@@ -220,7 +220,7 @@ public final class CommitLog implements FilePreallocator.Progress {
         Appender appender = appenders.get();
         BatchWriter writer = appender.batch();
         int maxBytes = Math.min(largestRecordBytes, maxBatchBytes);
-        if (!writer.compose(request, topic.utf8(), maxBytes)) {
+        if (!writer.compose(request, topic.utf8(), maxBytes, largestRecordBytes)) {
             return refuseBatch(writer.problem(), writer.problemText());
         }
         int totalBytes = writer.totalBytes();

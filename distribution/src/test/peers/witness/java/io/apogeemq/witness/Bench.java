@@ -53,6 +53,11 @@ final class Bench {
         return scenario + "-" + kind + "-" + unique;
     }
 
+    /** A bench with other names, for a second topic and its clients. */
+    Bench part(String name) {
+        return new Bench(scenario + "-" + name, nameServers, input, shutdowns);
+    }
+
     void note(String what) {
         Witness.say("@note " + scenario + " " + what);
     }

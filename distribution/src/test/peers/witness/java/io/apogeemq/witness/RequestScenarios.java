@@ -58,7 +58,7 @@ final class RequestScenarios {
         return "replies=" + (REQUESTS + 1);
     }
 
-    private static RequestCallback callback(CompletableFuture<Message> reply) {
+    static RequestCallback callback(CompletableFuture<Message> reply) {
         return new RequestCallback() {
             @Override
             public void onSuccess(Message message) {

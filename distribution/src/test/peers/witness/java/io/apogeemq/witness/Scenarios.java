@@ -14,6 +14,7 @@ final class Scenarios {
         BY_NAME.put("send-batch", SendScenarios::batch);
         BY_NAME.put("send-selector", SendScenarios::selector);
         BY_NAME.put("send-new-topic", SendScenarios::newTopic);
+        BY_NAME.put("send-on", ForwardScenario::run);
         BY_NAME.put("push-concurrent", PushScenarios::concurrent);
         BY_NAME.put("push-orderly", PushScenarios::orderly);
         BY_NAME.put("push-broadcast", PushScenarios::broadcast);
@@ -41,6 +42,7 @@ final class Scenarios {
         BY_NAME.put("request", RequestScenarios::ask);
         BY_NAME.put("reply", RequestScenarios::answer);
         BY_NAME.put("trace", TraceScenarios::write);
+        BY_NAME.put("trace-burst", TraceScenarios::burst);
         BY_NAME.put("read-trace", TraceScenarios::read);
         BY_NAME.put("transactions", TransactionScenarios::transactions);
         BY_NAME.put("transactions-endure", TransactionScenarios::endure);

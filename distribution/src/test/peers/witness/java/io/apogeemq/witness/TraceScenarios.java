@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.DefaultParser;
 import org.apache.commons.cli.Options;
+import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
@@ -45,6 +48,30 @@ final class TraceScenarios {
     /** Reads the trace of the message whose id is said. */
     static String read(Bench bench) throws Exception {
         awaitTrace(bench, bench.nextLine());
+        return "";
+    }
+
+    /** Consumes the topic that is said, and expects a trace of each of the ids said next. */
+    static String burst(Bench bench) throws Exception {
+        String topic = bench.nextLine();
+        Set<String> untraced = new HashSet<>(List.of(bench.nextLine().split(",")));
+        DefaultMQPushConsumer consumer = bench.tracedPushConsumer(bench.name("group"));
+        consumer.subscribe(topic, "*");
+        consumer.registerMessageListener(
+                (MessageListenerConcurrently)
+                        (messages, context) -> ConsumeConcurrentlyStatus.CONSUME_SUCCESS);
+        consumer.start();
+        DefaultLitePullConsumer traces = bench.litePullConsumer(bench.name("reader"));
+        traces.start();
+        traces.assign(traces.fetchMessageQueues("RMQ_SYS_TRACE_TOPIC"));
+        Expect.soon(
+                () -> {
+                    for (Message trace : traces.poll(200)) {
+                        untraced.removeIf(new String(trace.getBody(), UTF_8)::contains);
+                    }
+                    return untraced.isEmpty();
+                },
+                () -> untraced.size() + " messages without a trace");
         return "";
     }
 
