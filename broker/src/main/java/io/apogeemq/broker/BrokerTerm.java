@@ -423,6 +423,8 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                         store::hasQueue);
         every(CLEANING_INTERVAL, () -> admin.execute(task("unused-groups", unused::clean)));
 
+        store.failingTasks().watch("consume-offsets", tables.offsetFile()::trouble);
+        store.failingTasks().watch("registration", registration::trouble);
         registration.start();
     }
 
