@@ -195,11 +195,10 @@ final class TimerLog implements AutoCloseable {
         if (position < firstPosition() || position + UNIT_BYTES > end) {
             return false;
         }
-        int at = (int) (position - blockAt);
-        if (position < blockAt || at + UNIT_BYTES > block.limit()) {
+        if (position < blockAt || position + UNIT_BYTES > blockAt + block.limit()) {
             readBlock(position);
-            at = (int) (position - blockAt);
         }
+        int at = Math.toIntExact(position - blockAt);
         return at + UNIT_BYTES <= block.limit()
                 && block.getInt(at) == UNIT_BYTES
                 && isIntact(at)
