@@ -21,6 +21,11 @@ final class RawFrames {
 
     private RawFrames() {}
 
+    /** The opaque of a connection's nth request. It starts over before it would overflow. */
+    static int opaque(long request) {
+        return FIRST_OPAQUE + (int) (request % (1 << 30));
+    }
+
     /** A send of one message. */
     static Template send(String topic, int queueId, byte[] body) {
         return frame(SEND_MESSAGE_V2, sendFields(topic, queueId, false, properties()), body);

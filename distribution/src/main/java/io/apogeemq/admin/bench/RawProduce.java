@@ -97,12 +97,11 @@ final class RawProduce implements LoadRun {
             throws IOException {
         long[] sentAt = new long[RING];
         int inFlight = 0;
-        int next = first;
-        int opaque = RawFrames.FIRST_OPAQUE;
+        long next = first;
         while (inFlight > 0 || !threads.isStopping()) {
             long now = System.nanoTime();
             while (inFlight < options.window() && !threads.isStopping()) {
-                Template template = templates.get(next % templates.size());
+                Template template = templates.get((int) (next % templates.size()));
                 if (!connection.hasRoom(template.bytes().length)) {
                     break;
                 }
@@ -110,12 +109,12 @@ final class RawProduce implements LoadRun {
                 if (request <= 0) {
                     break;
                 }
-                next++;
+                int opaque = RawFrames.opaque(next++);
                 sentAt[opaque & (RING - 1)] = now;
                 if (dueTimes == null) {
-                    template.put(connection.out(), opaque++);
+                    template.put(connection.out(), opaque);
                 } else {
-                    putTimed(template, connection.out(), opaque++, request - 1);
+                    putTimed(template, connection.out(), opaque, request - 1);
                 }
                 inFlight++;
             }
@@ -173,8 +172,7 @@ final class RawProduce implements LoadRun {
             long intervalNanos,
             int first)
             throws IOException {
-        int opaque = RawFrames.FIRST_OPAQUE;
-        int next = first;
+        long next = first;
         long due = System.nanoTime();
         while (!threads.isStopping() && left.get() > 0) {
             long wait = due - System.nanoTime();
@@ -182,11 +180,12 @@ final class RawProduce implements LoadRun {
                 LockSupport.parkNanos(wait);
                 continue;
             }
-            Template template = templates.get(next++ % templates.size());
+            Template template = templates.get((int) (next % templates.size()));
+            int opaque = RawFrames.opaque(next++);
             dueAt[opaque & (RING - 1)] = due;
             ByteBuffer out = connection.out();
             int start = out.position();
-            template.put(out, opaque++);
+            template.put(out, opaque);
             out.putLong(start + template.bodyAt(), due);
             connection.send();
             due += intervalNanos;

@@ -39,6 +39,12 @@ final class StoreCall implements AutoCloseable {
         this.layout = layout;
         this.out = out;
         this.err = err;
+        if (bytesOr(arguments, "queueFileSize", 0) > 1 << 30) {
+            throw new UsageProblem(
+                    "--queueFileSize '"
+                            + arguments.require("queueFileSize")
+                            + "' must be at most 1g");
+        }
         this.lock = files.lock(layout.lockFile());
         StoreSizes found = StoreSizes.find(files, layout);
         this.sizes =

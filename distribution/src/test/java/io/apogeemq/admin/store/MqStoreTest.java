@@ -347,6 +347,7 @@ class MqStoreTest {
         assertUsage("there is no option '--rat'", "verify", root.toString(), "--rat", "5");
         assertUsage("must be a size", "verify", root.toString(), "--rate", "fast");
         assertUsage("must be milliseconds", "dump", root.toString(), "--from", "yesterday");
+        assertUsage("at most 1g", "verify", root.toString(), "--queueFileSize", "4g");
         assertUsage("must be auto", "dump", root.toString(), "--body", "hex");
         assertUsage("must be text or json", "verify", root.toString(), "--output", "xml");
     }
