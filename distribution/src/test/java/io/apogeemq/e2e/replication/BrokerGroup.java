@@ -1,9 +1,15 @@
 package io.apogeemq.e2e.replication;
 
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.client.producer.Producer;
+import io.apogeemq.client.producer.TransactionChecker;
+import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.e2e.Ports;
@@ -18,8 +24,10 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
 import io.apogeemq.remoting.protocol.lock.LockBatchResponseBody;
+import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.protocol.offset.GetMaxOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
@@ -31,6 +39,7 @@ import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.transport.ConnectionOptions;
 import io.apogeemq.remoting.transport.EventLoops;
+import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -61,6 +70,7 @@ final class BrokerGroup implements AutoCloseable {
     private final Map<String, BrokerServer> members = new HashMap<>(); // by folder
     private ControllerServer controller; // null: none
     private String controllers;
+    private Machine machine = Machine.of(loops);
 
     BrokerGroup(Path directory) {
         this.directory = directory;
@@ -76,6 +86,19 @@ final class BrokerGroup implements AutoCloseable {
 
     /** Starts a member with its files in a folder. */
     BrokerServer start(String folder, String... settings) {
+        BrokerServer broker =
+                new BrokerServer(config(folder, settings), machine, StoreFiles.onDisk());
+        members.put(folder, broker);
+        broker.start();
+        return broker;
+    }
+
+    /** Members that start from now on find this time on their clock. */
+    void setTime(long millis) {
+        machine = new ShiftedMachine(Machine.of(loops), millis - System.currentTimeMillis());
+    }
+
+    BrokerConfig config(String folder, String... settings) {
         List<String> words =
                 new ArrayList<>(
                         List.of(
@@ -92,16 +115,10 @@ final class BrokerGroup implements AutoCloseable {
                                 "maxIndexNum=4000",
                                 "diskSpaceReserve=64k"));
         words.addAll(Arrays.asList(settings));
-        BrokerServer broker =
-                new BrokerServer(
-                        BrokerConfig.of(
-                                BrokerConfigKeys.SCHEMA.resolver().words(words).resolve(),
-                                Optional.of(configFile(folder)),
-                                directory.resolve(folder)),
-                        loops);
-        members.put(folder, broker);
-        broker.start();
-        return broker;
+        return BrokerConfig.of(
+                BrokerConfigKeys.SCHEMA.resolver().words(words).resolve(),
+                Optional.of(configFile(folder)),
+                directory.resolve(folder));
     }
 
     /** Where a member saves changed settings. */
@@ -174,6 +191,50 @@ final class BrokerGroup implements AutoCloseable {
 
     void stop(String folder) {
         members.remove(folder).close();
+    }
+
+    /** Runs a command of mqadmin that must succeed, and returns its output. */
+    String admin(String... words) {
+        CommandLineRun run = CommandLineRun.in(Map.of("NAMESRV_ADDR", nameServers()), words);
+        assertEquals(0, run.exitCode(), run::toString);
+        return run.out();
+    }
+
+    /** A producer of the group "T". */
+    TransactionProducer transactions(TransactionChecker checker) {
+        return TransactionProducer.builder()
+                .sending(Producer.builder().nameServers(nameServers()).group("T"))
+                .checker(checker)
+                .build();
+    }
+
+    /** The rows of {@code brokerStatus}. */
+    Map<String, String> rows(BrokerServer broker) {
+        return call(
+                broker,
+                RequestCode.GET_BROKER_RUNTIME_INFO,
+                CommandHeader.EMPTY,
+                answer -> KvTable.fromJson(answer.bodyBytes()).table());
+    }
+
+    /** Waits until the controller could elect the only slave of this master. */
+    void awaitSuccessor(BrokerServer master) {
+        awaitMaster(master, 1);
+        await().atMost(Duration.ofSeconds(60))
+                .until(
+                        () ->
+                                admin("getSyncStateSet", "-a", controllerAddress(), "-b", "group")
+                                        .contains("#SyncStateSetNums\t2"));
+    }
+
+    void awaitMaster(BrokerServer broker, int slaves) {
+        await().atMost(Duration.ofSeconds(60))
+                .ignoreExceptions()
+                .until(
+                        () ->
+                                status(broker).isMaster()
+                                        && status(broker).inSyncReplicas() == slaves
+                                        && broker.registeredCount() == 1);
     }
 
     HaStatus status(BrokerServer broker) {

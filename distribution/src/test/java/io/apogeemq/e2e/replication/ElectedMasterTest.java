@@ -57,6 +57,18 @@ class ElectedMasterTest {
         assertArrayEquals(log, group.log("b"));
     }
 
+    @Test
+    void aSlaveWithoutAMasterSaysSoInItsStatus() {
+        BrokerServer slave = group.startSlave("b", 1);
+
+        await().atMost(Duration.ofSeconds(60))
+                .until(
+                        () ->
+                                group.rows(slave)
+                                        .getOrDefault("apogee.failingTask.ha-follow", "")
+                                        .contains("no master is known"));
+    }
+
     /** Clients of 4.x would join again only with their next heartbeat, in 30 seconds. */
     @Test
     void consumersStayMembersWhenTheirSlaveBecomesTheMaster() {
@@ -133,12 +145,6 @@ class ElectedMasterTest {
     }
 
     private void awaitMaster(BrokerServer broker, int slaves) {
-        await().atMost(Duration.ofSeconds(60))
-                .ignoreExceptions()
-                .until(
-                        () ->
-                                group.status(broker).isMaster()
-                                        && group.status(broker).inSyncReplicas() == slaves
-                                        && broker.registeredCount() == 1);
+        group.awaitMaster(broker, slaves);
     }
 }
