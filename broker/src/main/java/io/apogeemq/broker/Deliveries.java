@@ -16,6 +16,7 @@ import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.append.HostAddress;
+import io.apogeemq.store.retention.LogHolds;
 import io.apogeemq.store.timer.TimerStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -53,8 +54,7 @@ final class Deliveries implements AutoCloseable {
             Clock clock,
             Loops loops) {
         HostAddress host = config.identity().storeHost();
-        this.copier =
-                new MessageCopier(store, host, topic -> tables.topics().find(topic).isPresent());
+        this.copier = new MessageCopier(store, host, tables.topics()::queuesInUse);
         this.timer = new TimerThread(clock, loops, store.failingTasks());
         this.progress =
                 new DeliveryProgress(
@@ -101,11 +101,10 @@ final class Deliveries implements AutoCloseable {
                         executor);
         progress.follow(levels::offsets, transactions::unrecordedCopiesFrom);
         timer.add("progress", progress); // after those whose progress it saves
-        store.keepFrom(
-                () ->
-                        Math.min(
-                                Math.min(levels.oldestWaiting(), timers.oldestWaiting()),
-                                transactions.oldestNeeded()));
+        LogHolds holds = store.retention().holds();
+        holds.add("delayed messages or retries", levels::oldestWaiting, levels::wake);
+        holds.add("timers", timers::oldestWaiting, () -> timersTask.runWithin(0));
+        holds.add("open transactions", transactions::oldestNeeded, transactions::carryForward);
     }
 
     private static TimerStore openTimers(BrokerConfig config, MessageStore store) {

@@ -43,7 +43,9 @@ import io.apogeemq.store.recovery.DamageReport;
 import io.apogeemq.store.recovery.StoreOpener;
 import io.apogeemq.store.replica.NextOffset;
 import io.apogeemq.store.replica.ReplicaLog;
+import io.apogeemq.store.retention.DeadLetterRetention;
 import io.apogeemq.store.retention.DiskSpaceGuard;
+import io.apogeemq.store.retention.LogHolds;
 import io.apogeemq.store.retention.ReservedFiles;
 import io.apogeemq.store.retention.RetentionTask;
 import io.apogeemq.store.timer.ClosedTimers;
@@ -121,7 +123,6 @@ public final class MessageStore implements AutoCloseable {
     private final long newestAtOpen; // store time
     private final Supplier<LogReplay> replays;
     private volatile Runnable onWritten = () -> {};
-    private volatile LongSupplier keptFrom = () -> Long.MAX_VALUE; // set before start
     private final AtomicBoolean started = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -206,12 +207,23 @@ public final class MessageStore implements AutoCloseable {
                         config.checkpointInterval(),
                         clock,
                         loops);
+        this.reader =
+                new MessageReader(
+                        commitLog,
+                        opened.queues(),
+                        visibility,
+                        new ColdRead(config.hotBytes()),
+                        opened.end(),
+                        opened.checkpoint()::checksumsFrom,
+                        clock);
         this.retention =
                 new RetentionTask(
                         commitLog,
                         derived(opened),
                         guard,
-                        this::notNeededBelow,
+                        this::coveredBelow,
+                        new LogHolds(commitLog::appendedOffset, this::safeBelow, clock),
+                        new DeadLetterRetention(opened.queues(), reader),
                         this::forgetDeletedTopics,
                         config.retention(),
                         clock,
@@ -232,15 +244,6 @@ public final class MessageStore implements AutoCloseable {
                         config.scrub(),
                         clock,
                         loops);
-        this.reader =
-                new MessageReader(
-                        commitLog,
-                        opened.queues(),
-                        visibility,
-                        new ColdRead(config.hotBytes()),
-                        opened.end(),
-                        opened.checkpoint()::checksumsFrom,
-                        clock);
         this.query = opened.index().map(index -> new MessageQuery(index, reader));
         this.replays =
                 () ->
@@ -357,7 +360,7 @@ public final class MessageStore implements AutoCloseable {
      * @param oldestNeeded physical offset of the oldest such message; asked by the retention thread
      */
     public void keepFrom(LongSupplier oldestNeeded) {
-        keptFrom = oldestNeeded;
+        retention.holds().add("waiting messages", oldestNeeded, () -> {});
     }
 
     /**
@@ -368,16 +371,15 @@ public final class MessageStore implements AutoCloseable {
         onWritten = listener;
     }
 
-    /** End of the log that nobody needs: no recovery, no thread, no message that waits. */
-    private long notNeededBelow() {
-        long covered = coveredBelow();
-        return Math.min(covered, keptFrom.getAsLong());
+    private long safeBelow() {
+        return Math.min(flushed.value(), dispatched.value());
     }
 
+    /** End of the log that neither recovery nor a thread needs. */
     private long coveredBelow() {
         return Math.min(
                 Math.min(opened.checkpoint().coveredBelow(), registryWriter.recordedBelow()),
-                Math.min(flushed.value(), dispatched.value()));
+                safeBelow());
     }
 
     private long storeTimestampAt(long physicalOffset) {
@@ -488,6 +490,7 @@ public final class MessageStore implements AutoCloseable {
         } else if (commitLog.writtenOffset() > flushed.value()) {
             flushThread.wake(); // confirms when the bytes are on disk
         }
+        retention.onWritten();
         onWritten.run();
     }
 
@@ -576,6 +579,11 @@ public final class MessageStore implements AutoCloseable {
      */
     public Map<String, Long> deletedTopics() {
         return opened.deletedTopics().snapshot();
+    }
+
+    /** Whether a topic was deleted after the record at a physical offset was stored. */
+    public boolean wasDeletedAfter(String topic, long physicalOffset) {
+        return opened.deletedTopics().isDeleted(topic, physicalOffset);
     }
 
     /**
@@ -710,7 +718,7 @@ public final class MessageStore implements AutoCloseable {
 
     /** Start offset of the queue; 0 if there is no such queue. */
     public long minOffset(String topic, int queueId) {
-        return opened.queues().find(topic, queueId).map(ConsumeQueue::minOffset).orElse(0L);
+        return opened.queues().find(topic, queueId).map(ConsumeQueue::firstReadable).orElse(0L);
     }
 
     /**

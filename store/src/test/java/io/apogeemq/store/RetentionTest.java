@@ -417,6 +417,21 @@ class RetentionTest {
     }
 
     @Test
+    void looksAtTheDiskAheadOfTimeWhenTheLogGrowsFast() {
+        store.retention().change(refusingAbove(0.9));
+        files.totalBytes = 10 << 20;
+        files.usableBytes.set(2 << 20);
+        clock.advance(ROUND);
+        loops.run("retention");
+
+        fill("t", 1100);
+        files.usableBytes.set(900 << 10);
+        loops.run("retention");
+
+        assertInstanceOf(StoreState.NotWritable.class, store.state());
+    }
+
+    @Test
     void aFileThatIsStillReadIsCountedAsFreeSpaceToCome() {
         fill("t", 500);
         settle();

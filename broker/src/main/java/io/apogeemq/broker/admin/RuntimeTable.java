@@ -2,6 +2,7 @@ package io.apogeemq.broker.admin;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.broker.delay.TimerStats;
 import io.apogeemq.broker.delay.Timers;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.stats.Rates;
@@ -184,6 +185,8 @@ public final class RuntimeTable {
             put(rows, "consumeQueueDiskRatio", -1);
             return;
         }
+        String heldBy = store.retention().holds().blockers();
+        rows.put("apogee.logHeldBy", heldBy.isEmpty() ? "nothing" : heldBy);
         rows.put("commitLogDiskRatio", ratio(logDisk));
         rows.put("commitLogDiskRatio_" + logDisk.path(), ratio(logDisk));
         rows.put("consumeQueueDiskRatio", ratio(rootDisk));
@@ -208,16 +211,21 @@ public final class RuntimeTable {
         }
         put(rows, "EndTransactionQueueSize", 0);
         put(rows, "EndTransactionThreadPoolQueueCapacity", 0);
-        put(rows, "timerReadBehind", 0);
+        Optional<TimerStats> measured = timers.map(Timers::stats);
+        put(rows, "timerReadBehind", measured.map(TimerStats::secondsBehind).orElse(0L));
         put(rows, "timerOffsetBehind", timers.map(Timers::notTakenIn).orElse(0L));
         put(rows, "timerCongestNum", timers.map(Timers::waiting).orElse(0L));
         timers.ifPresent(
                 all -> {
                     put(rows, "apogee.timersMalformed", all.malformed());
-                    rows.put("apogee.timerLateness", all.lateness().toString());
+                    rows.put("apogee.timerLateness", all.stats().lateness().toString());
                 });
-        rows.put("timerEnqueueTps", "0.0");
-        rows.put("timerDequeueTps", "0.0");
+        rows.put(
+                "timerEnqueueTps",
+                measured.map(TimerStats::takenInPerSecond).orElse(0.0).toString());
+        rows.put(
+                "timerDequeueTps",
+                measured.map(TimerStats::deliveredPerSecond).orElse(0.0).toString());
     }
 
     private static void put(SortedMap<String, String> rows, String name, long value) {

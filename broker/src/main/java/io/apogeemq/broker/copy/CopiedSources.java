@@ -1,9 +1,12 @@
 package io.apogeemq.broker.copy;
 
+import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.message.PropertyScanner;
 import io.apogeemq.common.message.SysFlag;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.dispatch.LogReplay;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -20,11 +23,15 @@ import org.slf4j.LoggerFactory;
 public final class CopiedSources {
     private static final Logger log = LoggerFactory.getLogger(CopiedSources.class);
 
+    private static final byte[] CARRIED =
+            PropertyKeys.TIMER_CARRIED.getBytes(StandardCharsets.US_ASCII);
+
     private final MessageStore store;
     private final long from;
     private final long to;
     private final Predicate<RecordScanner> isMeant;
     private long[] sources; // sorted; null until somebody asks; guarded by this
+    private long carriedBelow; // written with sources
 
     /**
      * Finds all copies. Call before the store accepts messages.
@@ -56,6 +63,11 @@ public final class CopiedSources {
         return all.length == 0 ? -1 : all[all.length - 1];
     }
 
+    /** All records that were carried forward, and so have a copy before they are due, lie below. */
+    public long carriedBelow() {
+        return last() < 0 ? 0 : carriedBelow;
+    }
+
     private synchronized long[] sources() {
         if (sources == null) {
             sources = scan();
@@ -84,6 +96,9 @@ public final class CopiedSources {
                     found = Arrays.copyOf(found, count * 2);
                 }
                 found[count++] = record.sourceOffset();
+                if (record.find(CARRIED) != PropertyScanner.NOT_FOUND) {
+                    carriedBelow = Math.max(carriedBelow, record.sourceOffset() + 1);
+                }
             }
         }
         long[] sorted = Arrays.copyOf(found, count);

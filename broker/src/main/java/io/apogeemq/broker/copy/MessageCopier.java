@@ -2,20 +2,25 @@ package io.apogeemq.broker.copy;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
+import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.HostAddress;
+import io.apogeemq.store.append.RefusalReason;
 import io.apogeemq.store.append.SourceOffset;
 import java.time.Duration;
-import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Appends copies of stored messages. Each names its source. The body goes from the mapped log to
  * the append buffer and keeps its checksum.
+ *
+ * <p>A topic can change while a message waits for it. The copy goes to a queue that the topic has
+ * now, and is refused if the topic was deleted meanwhile.
  *
  * <p>Threads: safe for any thread.
  */
@@ -24,17 +29,18 @@ public final class MessageCopier {
 
     private final MessageStore store;
     private final HostAddress storeHost;
-    private final Predicate<String> topicExists;
+    private final ToIntFunction<String> queuesInUse;
     private final LogThrottle warnings = new LogThrottle(Duration.ofMinutes(1), Clock.SYSTEM);
 
     /**
      * @param storeHost this broker, as clients know it
-     * @param topicExists whether clients can see a topic
+     * @param queuesInUse number of queues of a topic that are read and written; 0 if it is missing
      */
-    public MessageCopier(MessageStore store, HostAddress storeHost, Predicate<String> topicExists) {
+    public MessageCopier(
+            MessageStore store, HostAddress storeHost, ToIntFunction<String> queuesInUse) {
         this.store = store;
         this.storeHost = storeHost;
-        this.topicExists = topicExists;
+        this.queuesInUse = queuesInUse;
     }
 
     /**
@@ -43,7 +49,9 @@ public final class MessageCopier {
      * @param receipt filled in
      */
     public void stage(Copy copy, AppendReceipt receipt) {
-        store.stage(request(copy), receipt);
+        if (isWanted(copy, receipt)) {
+            store.stage(request(copy), receipt);
+        }
     }
 
     /**
@@ -52,17 +60,47 @@ public final class MessageCopier {
      * @param receipt filled in
      */
     public void append(Copy copy, AppendReceipt receipt) {
-        store.append(request(copy), receipt);
+        if (isWanted(copy, receipt)) {
+            store.append(request(copy), receipt);
+        }
+    }
+
+    /** Whether a record waits for a topic that was deleted since, even if it exists again. */
+    public boolean isOrphan(SourceRecord source) {
+        return !TopicName.isSendable(source.topic())
+                && store.wasDeletedAfter(
+                        source.property(PropertyKeys.REAL_TOPIC), source.physicalOffset());
+    }
+
+    private boolean isWanted(Copy copy, AppendReceipt receipt) {
+        if (!isOrphan(copy.source())) {
+            return true;
+        }
+        receipt.refused(
+                RefusalReason.BAD_ADDRESS,
+                "topic '"
+                        + copy.source().property(PropertyKeys.REAL_TOPIC)
+                        + "' was deleted after the message was sent: send it again");
+        return false;
+    }
+
+    private int queueOf(Copy copy) {
+        if (!TopicName.isSendable(copy.topic())) {
+            return copy.queueId();
+        }
+        int queues = queuesInUse.applyAsInt(copy.topic());
+        if (queues == 0) {
+            warnOfMissingTopic(copy.topic());
+            return 0; // the only queue that it will have for sure
+        }
+        return Math.floorMod(copy.queueId(), queues);
     }
 
     private AppendRequest request(Copy copy) {
-        if (TopicName.isSendable(copy.topic()) && !topicExists.test(copy.topic())) {
-            warnOfMissingTopic(copy.topic());
-        }
         SourceRecord source = copy.source();
         return new AppendRequest(
                 copy.topic(),
-                copy.queueId(),
+                queueOf(copy),
                 source.flag(),
                 copy.sysFlag(),
                 source.bornTimestamp(),
@@ -81,7 +119,7 @@ public final class MessageCopier {
         long suppressed = warnings.pass();
         if (suppressed != LogThrottle.SUPPRESSED) {
             log.warn(
-                    "a message is delivered to a topic that was deleted; create the topic to consume"
+                    "a message is delivered to a topic that is missing; create the topic to consume"
                             + " it topic={} suppressed={}",
                     topic,
                     suppressed);

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delivers the messages of one delay level when they are due. They wait in a queue of
- * SCHEDULE_TOPIC_XXXX, whose entries hold the due time in place of the tag hash.
+ * SCHEDULE_TOPIC_XXXX, whose entries hold the due time in place of the tag hash. Those that
+ * hold a log file which a full disk needs back go on as timers; see {@link Carried}.
  *
  * <p>Threads: the thread {@code timer}; any may ask for the offset.
  *
@@ -106,8 +107,42 @@ final class DelayLevel implements TimedWork {
             nextOffset = Math.max(range.minOffset(), Math.min(nextOffset, range.maxOffset()));
             return 0;
         }
-        passedDelivered = true; // whatever was delivered before was due
+        if (!due.isEmpty() && mustCarry(due.firstWait)) {
+            return carryFirst(due.now + due.firstWait);
+        }
+        passedDelivered = true; // whatever was copied before was due, or carried
         return due.isEmpty() ? UNTIL_WOKEN : Math.min(due.firstWait, LONGEST_WAIT_MILLIS);
+    }
+
+    /** Includes what was being carried at the last stop: the offset has to pass those copies. */
+    private boolean mustCarry(long waitMillis) {
+        long wanted =
+                waitMillis > TimerCarrier.SOON_MILLIS ? store.retention().holds().wantedBelow() : 0;
+        long below = passedDelivered ? wanted : Math.max(wanted, copied.carriedBelow());
+        return below > 0 && oldestWaiting() < below;
+    }
+
+    private long carryFirst(long dueMillis) {
+        try (MappedSlice slice = store.record(oldestWaiting()).orElse(null)) {
+            if (slice == null) {
+                return RETRY_MILLIS;
+            }
+            SourceRecord message = SourceRecord.of(slice);
+            if (message.queueOffset() > firstToRead()) {
+                nextOffset = message.queueOffset(); // the due time was that of a damaged one
+                return 0;
+            }
+            if (!copied.contains(message.physicalOffset()) && !copier.isOrphan(message)) {
+                long wheelMillis = Math.min(dueMillis, store.now() + Timers.ROLL_WINDOW_MILLIS);
+                copier.append(Carried.copyOf(message, dueMillis, wheelMillis), receipt);
+                if (!receipt.isStored()) {
+                    return RETRY_MILLIS;
+                }
+                store.retention().holds().carried(receipt.recordBytes());
+            }
+            nextOffset = message.queueOffset() + 1;
+            return 0;
+        }
     }
 
     /** Returns false if a message must be retried; those before it are delivered. */
@@ -130,7 +165,7 @@ final class DelayLevel implements TimedWork {
 
     /** Delivers a message, unless that was done or is impossible; false: retry it. */
     private boolean isDone(SourceRecord message) {
-        if (copied.contains(message.physicalOffset())) {
+        if (copied.contains(message.physicalOffset()) || copier.isOrphan(message)) {
             return true;
         }
         Optional<Copy> copy = Copy.toRealTopic(message);

@@ -74,6 +74,11 @@ public final class DelayLevels {
         return Optional.of(offsets);
     }
 
+    /** Has all levels look at their first message. */
+    public void wake() {
+        tasks.forEach(task -> task.runWithin(0));
+    }
+
     /** Physical offset of the oldest message that waits; 2^63-1 if there is none. */
     public long oldestWaiting() {
         return levels.stream().mapToLong(DelayLevel::oldestWaiting).min().orElse(Long.MAX_VALUE);

@@ -13,6 +13,7 @@ import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.timer.DueTimers;
+import io.apogeemq.store.timer.SecondReader;
 import io.apogeemq.store.timer.TimerStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,11 +21,15 @@ import java.util.List;
 /**
  * Lists the messages that wait for their delivery time: LIST_TIMERS (30004).
  *
- * <p>Threads: the admin executor asks, the thread {@code timer} looks, a limited number at a time.
+ * <p>Threads: the admin executor, which also reads the messages. The thread {@code timer} tells it
+ * where they are, a limited number at a time.
  */
 public final class TimerAdmin {
     private static final int MOST_PER_ANSWER = 1000;
     private static final int MOST_READ = 10_000;
+
+    /** Asking the other thread about a second counts as reading this many messages. */
+    private static final int READS_PER_SECOND = 50;
 
     private final MessageStore store;
     private final Timers timers;
@@ -38,57 +43,52 @@ public final class TimerAdmin {
 
     public void list(RemotingCommand request, Reply reply) {
         ListTimersRequestHeader asked = ListTimersRequestHeader.read(request.fields());
-        timers.look(opened -> find(opened, asked))
-                .whenComplete(
-                        (list, failure) ->
-                                reply.send(
-                                        failure == null
-                                                ? RemotingCommand.response(
-                                                        ResponseCode.SUCCESS,
-                                                        null,
-                                                        null,
-                                                        list.toJson())
-                                                : RemotingCommand.response(
-                                                        ResponseCode.SYSTEM_ERROR,
-                                                        "the timers can't be read: " + failure)));
+        reply.send(
+                RemotingCommand.response(ResponseCode.SUCCESS, null, null, find(asked).toJson()));
     }
 
     /** Handles GET_TIMER_CHECK_POINT (60) of RocketMQ's slaves. */
     public void progress(RemotingCommand request, Reply reply) {
-        timers.look(TimerStore::peerProgress)
-                .whenComplete(
-                        (progress, failure) ->
-                                reply.send(
-                                        failure == null
-                                                ? RemotingCommand.response(
-                                                        ResponseCode.SUCCESS,
-                                                        null,
-                                                        CommandHeader.EMPTY,
-                                                        progress)
-                                                : RemotingCommand.response(
-                                                        ResponseCode.SYSTEM_ERROR,
-                                                        "the timers can't be read: " + failure)));
+        byte[] progress = timers.look(TimerStore::peerProgress);
+        reply.send(
+                RemotingCommand.response(
+                        ResponseCode.SUCCESS, null, CommandHeader.EMPTY, progress));
     }
 
-    private WaitingTimerList find(TimerStore opened, ListTimersRequestHeader asked)
-            throws Exception {
+    private WaitingTimerList find(ListTimersRequestHeader asked) {
         int most = Math.max(1, Math.min(asked.most(), MOST_PER_ANSWER));
         List<WaitingTimer> found = new ArrayList<>();
         int read = 0;
-        long second = opened.nextFrom(asked.fromSecond());
+        long second = nextFrom(asked.fromSecond());
         while (second != TimerStore.NONE && found.size() < most && read < MOST_READ) {
-            for (DueTimers due = opened.peek(second); !due.isEmpty(); due.removeFirst()) {
+            read += READS_PER_SECOND;
+            for (DueTimers due = timersOf(second); !due.isEmpty(); due.removeFirst()) {
                 read++;
                 if (found.size() < most) {
                     add(due, asked.topic(), found);
                 }
             }
-            second = opened.nextFrom(second + 1);
+            second = nextFrom(second + 1);
         }
-        return new WaitingTimerList(opened.size(), found, second);
+        return new WaitingTimerList(timers.look(TimerStore::size), found, second);
     }
 
-    /** Adds the first timer, unless it is a recall or recalled: recalls come first. */
+    private long nextFrom(long second) {
+        return timers.look(opened -> opened.nextFrom(second));
+    }
+
+    private DueTimers timersOf(long second) {
+        SecondReader reader = timers.look(opened -> opened.reader(second));
+        boolean isRead = false;
+        while (!isRead) {
+            isRead = timers.look(opened -> reader.step());
+        }
+        DueTimers due = reader.sorted();
+        Carried.findIn(due, store);
+        return due;
+    }
+
+    /** Adds the first timer if it will be delivered. Recalls come first. */
     private void add(DueTimers due, String topic, List<WaitingTimer> found) {
         try (MappedSlice slice = store.record(due.physicalOffset()).orElse(null)) {
             if (slice == null) {
@@ -99,10 +99,12 @@ public final class TimerAdmin {
                 due.recalled().add(message.property(PropertyKeys.TIMER_DELETE_UNIQUE_KEY));
                 return;
             }
-            if (TimerMessages.isRecalled(message, due.recalled())) {
+            String target = message.property(PropertyKeys.REAL_TOPIC);
+            if (TimerMessages.isRecalled(message, due.recalled())
+                    || Carried.isReplaced(message, due)
+                    || store.wasDeletedAfter(target, message.physicalOffset())) {
                 return;
             }
-            String target = message.property(PropertyKeys.REAL_TOPIC);
             if (topic.isEmpty() || topic.equals(target)) {
                 long dueMillis = Timers.dueMillis(message);
                 String key = message.property(PropertyKeys.UNIQUE_KEY);

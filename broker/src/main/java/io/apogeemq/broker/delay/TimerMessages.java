@@ -43,7 +43,8 @@ final class TimerMessages {
     private final MessageCopier copier;
     private final CopiedSources copied;
     private final Clock clock;
-    private final Lateness lateness;
+    private final TimerStats stats;
+    private final ReturningTimers returning;
     private final AppendReceipt receipt = new AppendReceipt();
     private final StringBuilder text = new StringBuilder(); // reused
     private long secondAhead;
@@ -54,12 +55,14 @@ final class TimerMessages {
             MessageCopier copier,
             CopiedSources copied,
             Clock clock,
-            Lateness lateness) {
+            TimerStats stats,
+            ReturningTimers returning) {
         this.store = store;
         this.copier = copier;
         this.copied = copied;
         this.clock = clock;
-        this.lateness = lateness;
+        this.stats = stats;
+        this.returning = returning;
     }
 
     /**
@@ -79,13 +82,19 @@ final class TimerMessages {
         int left = COPIES_PER_RUN;
         while (true) {
             long second = timers.next();
+            stats.nextIs(second);
             if (second == TimerStore.NONE || second > now / 1000) {
                 timers.deliveredBefore(now / 1000, store.offsets().max());
                 return second == TimerStore.NONE ? TimedWork.UNTIL_WOKEN : second * 1000 - now;
             }
             DueTimers due = timers.load(second);
+            Carried.findIn(due, store);
             boolean isStored = true;
-            while (isStored && !due.isEmpty() && due.dueMillis() <= now && left > 0) {
+            while (isStored
+                    && !returning.holdUp(second)
+                    && !due.isEmpty()
+                    && due.dueMillis() <= now
+                    && left > 0) {
                 isStored = deliver(due);
                 if (isStored) {
                     due.removeFirst();
@@ -93,7 +102,7 @@ final class TimerMessages {
                 }
             }
             store.publish();
-            if (!isStored) {
+            if (!isStored || returning.holdUp(second)) {
                 return RETRY_MILLIS;
             }
             if (left == 0) {
@@ -145,6 +154,9 @@ final class TimerMessages {
     /** Returns false if it must be retried. */
     private boolean deliver(DueTimers due) {
         Optional<MappedSlice> found = store.record(due.physicalOffset());
+        if (found.isEmpty() && due.physicalOffset() < store.offsets().min()) {
+            return true; // carried forward, or its topic was deleted
+        }
         if (found.isEmpty()) {
             log.error(
                     "delayed message can't be read and is skipped physicalOffset={}",
@@ -160,9 +172,11 @@ final class TimerMessages {
                         due.physicalOffset());
                 return true;
             }
+            if (Carried.isReplaced(message, due) || copier.isOrphan(message)) {
+                return true;
+            }
             if (due.isRolled()) {
-                return isCopied(message)
-                        || isDone(rolled(message), Copy.of(message, TopicName.TIMER_WHEEL, 0));
+                return isCopied(message) || roll(message);
             }
             if (due.isRecall()) {
                 due.recalled().add(message.property(PropertyKeys.TIMER_DELETE_UNIQUE_KEY));
@@ -193,7 +207,7 @@ final class TimerMessages {
     }
 
     private boolean deliver(SourceRecord message, long dueMillis) {
-        Optional<Copy> copy = Copy.toRealTopic(message);
+        Optional<Copy> copy = Copy.toRealTopic(message).map(Carried::unmarked);
         if (copy.isEmpty()) {
             log.error(
                     "delayed message names no topic and is skipped physicalOffset={}",
@@ -203,7 +217,7 @@ final class TimerMessages {
         long now = clock.millis();
         boolean isDone = isDone(withTimes(copy.get(), now), copy.get());
         if (isDone) {
-            lateness.add(now - dueMillis);
+            stats.delivered(now - dueMillis);
         }
         return isDone;
     }
@@ -217,6 +231,17 @@ final class TimerMessages {
         return copy.withMoreProperties(text.toString().getBytes(StandardCharsets.US_ASCII));
     }
 
+    private boolean roll(SourceRecord message) {
+        boolean isDone =
+                isDone(
+                        rolled(message),
+                        Carried.unmarked(Copy.of(message, TopicName.TIMER_WHEEL, 0)));
+        if (receipt.isStored()) {
+            returning.add(receipt.queueOffset(), Timers.dueMillis(message));
+        }
+        return isDone;
+    }
+
     private static Copy rolled(SourceRecord message) {
         MessageProperties properties = message.properties();
         int times = 0;
@@ -228,6 +253,7 @@ final class TimerMessages {
         return Copy.of(message, TopicName.TIMER_WHEEL, 0)
                 .withProperties(
                         properties.toBuilder()
+                                .remove(PropertyKeys.TIMER_CARRIED)
                                 .put(PropertyKeys.TIMER_ROLL_TIMES, Integer.toString(times + 1))
                                 .build());
     }

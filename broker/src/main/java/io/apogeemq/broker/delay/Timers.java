@@ -7,6 +7,7 @@ import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageStore;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -53,6 +55,7 @@ public final class Timers implements TimedWork, AutoCloseable {
     private static final long OPEN_INTERVAL_MILLIS = 1000;
     private static final Duration RECALL_TIMEOUT = AckPolicy.CLIENT_PATIENCE;
     private static final Duration LAST_FLUSH_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration SECOND_TIMEOUT = Duration.ofMillis(1500);
     private static final CompletableFuture<Void> NOW = CompletableFuture.completedFuture(null);
 
@@ -61,13 +64,16 @@ public final class Timers implements TimedWork, AutoCloseable {
     private final Clock clock;
     private final Executor executor;
     private final MessageCopier copier;
-    private final Lateness lateness = new Lateness();
+    private final TimerStats stats;
+    private final ReturningTimers returning = new ReturningTimers();
+    private final TimerCarrier carrier;
     private final AtomicLong malformed = new AtomicLong();
     private final Map<String, CompletableFuture<Boolean>> recalls = new ConcurrentHashMap<>();
 
     private TimerMessages messages; // confined to timer
     private volatile TimerStore timers; // written by: timer
     private volatile long oldestWaiting; // written by: timer
+    private volatile long countedBelow; // queue offset up to which that holds; written after it
     private volatile long waiting; // the same
     private volatile long takenInBelow; // the same
     private final Queue<Runnable> looks = new ConcurrentLinkedQueue<>();
@@ -95,12 +101,14 @@ public final class Timers implements TimedWork, AutoCloseable {
         this.clock = clock;
         this.executor = executor;
         this.copier = copier;
+        this.stats = new TimerStats(clock);
+        this.carrier = new TimerCarrier(store, copier, returning, clock);
         this.messages = newMessages(copied);
         this.nextFlushNanos = clock.nanoTime();
     }
 
     private TimerMessages newMessages(CopiedSources copied) {
-        return new TimerMessages(store, copier, copied, clock, lateness);
+        return new TimerMessages(store, copier, copied, clock, stats, returning);
     }
 
     @Override
@@ -113,16 +121,18 @@ public final class Timers implements TimedWork, AutoCloseable {
             open();
         }
         try {
-            for (Runnable look = looks.poll(); look != null; look = looks.poll()) {
-                look.run();
+            for (int i = looks.size(); i > 0; i--) { // not those that come meanwhile
+                looks.remove().run();
             }
             boolean hasMore = takeIn();
             takenInBelow = timers.queueOffset();
+            returning.takenInBelow(takenInBelow);
             if (hasMore && !timers.isComplete()) {
                 return 0; // after a loss of timer files, a message's recall may be still to come
             }
             long wait = messages.run(timers);
             noteSecond();
+            hasMore |= releaseOldest();
             boolean isFlushed = flush();
             if (hasMore) {
                 return 0;
@@ -135,6 +145,28 @@ public final class Timers implements TimedWork, AutoCloseable {
             openNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(OPEN_INTERVAL_MILLIS);
             throw new IOException("timer files are damaged or can't be written", e);
         }
+    }
+
+    /** Returns whether there is more to do. Does nothing until retention has wanted a file. */
+    private boolean releaseOldest() throws IOException {
+        boolean isWanted =
+                oldestWaiting
+                        < Math.max(store.retention().holds().wantedBelow(), store.offsets().min());
+        long released = timers.oldest().released();
+        if (!isWanted && released == 0) {
+            return false;
+        }
+        boolean hasMore = carrier.run(timers);
+        if (!hasMore && timers.oldest().released() > released) {
+            noteWaiting();
+        }
+        return hasMore;
+    }
+
+    private void noteWaiting() throws IOException {
+        oldestWaiting = timers.oldest().firstRecord();
+        countedBelow = timers.queueOffset();
+        waiting = timers.size();
     }
 
     private void noteSecond() {
@@ -204,7 +236,9 @@ public final class Timers implements TimedWork, AutoCloseable {
 
     private void takeIn(SourceRecord record) throws IOException {
         long recordEnd = record.physicalOffset() + record.recordBytes();
-        if (messages.isCopied(record)) {
+        Optional<Carried> carried = Carried.of(record);
+        // A carried one is taken in even if delivered: it has to replace its older copies.
+        if (carried.isEmpty() && messages.isCopied(record)) {
             timers.skip(record.queueOffset(), recordEnd);
             return;
         }
@@ -220,15 +254,20 @@ public final class Timers implements TimedWork, AutoCloseable {
             return;
         }
         boolean isRecall = !record.property(PropertyKeys.TIMER_DELETE_UNIQUE_KEY).isEmpty();
-        long latest = record.storeTimestamp() + ROLL_WINDOW_MILLIS;
+        long latest =
+                carried.isPresent()
+                        ? carried.get().wheelMillis()
+                        : record.storeTimestamp() + ROLL_WINDOW_MILLIS;
         timers.add(
                 record.queueOffset(),
                 Math.min(due, latest),
                 due > latest,
                 isRecall,
+                carried.isPresent(),
                 record.physicalOffset(),
                 record.recordBytes(),
                 topic.hashCode());
+        stats.takenIn();
         if (isRecall) {
             CompletableFuture<Boolean> waiting =
                     recalls.remove(record.property(PropertyKeys.UNIQUE_KEY));
@@ -275,8 +314,7 @@ public final class Timers implements TimedWork, AutoCloseable {
             return false;
         }
         nextFlushNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(FLUSH_INTERVAL_MILLIS);
-        oldestWaiting = Math.min(timers.oldestRecord(), offsetOf(timers.queueOffset(), store));
-        waiting = timers.size();
+        noteWaiting();
         boolean isPrepared = timers.prepareFlush(store.offsets().max());
         TimerStore now = timers;
         flushing =
@@ -349,8 +387,8 @@ public final class Timers implements TimedWork, AutoCloseable {
         T at(TimerStore timers) throws Exception;
     }
 
-    /** Has the thread {@code timer} look at the timers. */
-    <T> CompletableFuture<T> look(Look<T> look) {
+    /** Has the thread {@code timer} take a short look at the timers, and waits for it. */
+    <T> T look(Look<T> look) {
         CompletableFuture<T> result = new CompletableFuture<>();
         looks.add(
                 () -> {
@@ -361,7 +399,12 @@ public final class Timers implements TimedWork, AutoCloseable {
                     }
                 });
         wake.run();
-        return result;
+        try {
+            return clock.await(result, LOOK_TIMEOUT);
+        } catch (CompletionException e) {
+            throw new RequestRefused(
+                    ResponseCode.SYSTEM_ERROR, "the timers can't be read: " + e.getCause());
+        }
     }
 
     /** Sets how to wake the thread {@code timer}. Call before it starts. */
@@ -381,7 +424,8 @@ public final class Timers implements TimedWork, AutoCloseable {
 
     /** Physical offset of the oldest message that waits; 2^63-1 if there is none. */
     public long oldestWaiting() {
-        return oldestWaiting;
+        long notCounted = offsetOf(countedBelow, store);
+        return Math.min(notCounted, oldestWaiting);
     }
 
     /** Number of messages that are due in a second, as far as they were taken in. */
@@ -389,8 +433,8 @@ public final class Timers implements TimedWork, AutoCloseable {
         return timers.count(second);
     }
 
-    public Lateness lateness() {
-        return lateness;
+    public TimerStats stats() {
+        return stats;
     }
 
     /** Records of the timer topic that were skipped since the start. */

@@ -60,6 +60,7 @@ final class PropertyNames {
                                     PropertyKeys.TIMER_ENQUEUE_MS,
                                     PropertyKeys.TIMER_DEQUEUE_MS,
                                     PropertyKeys.TIMER_ROLL_TIMES,
+                                    PropertyKeys.TIMER_CARRIED,
                                     PropertyKeys.TIMER_OUT_MS,
                                     PropertyKeys.TIMER_DELETE_UNIQUE_KEY,
                                     PropertyKeys.TIMER_DELAY_LEVEL,

@@ -71,6 +71,14 @@ public final class TopicConfigs {
         return Optional.ofNullable(topics.get(topic));
     }
 
+    /** Number of queues of a topic that are both read and written; 0 if it does not exist. */
+    public int queuesInUse(String topic) {
+        TopicConfig found = topics.get(topic);
+        return found == null
+                ? 0
+                : Math.max(1, Math.min(found.readQueueNums(), found.writeQueueNums()));
+    }
+
     /** All topics with the version of the table. */
     public TopicConfigTable table() {
         changeLock.lock();

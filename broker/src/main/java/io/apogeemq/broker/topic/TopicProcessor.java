@@ -168,11 +168,20 @@ public final class TopicProcessor {
     public void delete(RemotingCommand request, Reply reply) {
         String topic = DeleteTopicRequestHeader.read(request.fields()).topic();
         requireNotReserved(topic);
-        store.deleteTopic(topic).join();
-        if (topics.delete(topic)) {
+        if (topics.find(topic).isPresent()) {
+            deleteMessages(topic);
+            topics.delete(topic);
+            deleteMessages(topic);
+        } else {
             store.deleteTopic(topic).join();
         }
         succeedWhenRegistered(reply);
+    }
+
+    /** Also of a topic without queues: messages may wait for it in internal topics. */
+    private void deleteMessages(String topic) {
+        store.deleteTopic(topic).join();
+        store.deleteTopicBelow(topic, store.offsets().max()).join();
     }
 
     /** Handles GET_TOPIC_CONFIG. */

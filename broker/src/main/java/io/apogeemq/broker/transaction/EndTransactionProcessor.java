@@ -169,6 +169,10 @@ public final class EndTransactionProcessor implements RequestProcessor {
                         isStaged,
                         receipt);
         if (state == HalfState.OPEN) {
+            if (!receipt.isStored() && ending.isOrphan(half)) {
+                ending.rollBack(header.tranStateTableOffset());
+                throw new RequestRefused(ResponseCode.TOPIC_NOT_EXIST, receipt.detail());
+            }
             if (!receipt.isStored()) {
                 throw new RequestRefused(ResponseCode.SERVICE_NOT_AVAILABLE, receipt.detail());
             }

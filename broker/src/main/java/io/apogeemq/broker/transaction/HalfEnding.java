@@ -24,6 +24,11 @@ final class HalfEnding {
         this.onEnd = onEnd;
     }
 
+    /** Whether its topic was deleted since it was sent. */
+    boolean isOrphan(HalfRecord half) {
+        return copier.isOrphan(half.record());
+    }
+
     /** Ends a half message without a copy. Any other result than OPEN is why it did not. */
     HalfState rollBack(long queueOffset) {
         HalfState state = halves.claim(queueOffset);

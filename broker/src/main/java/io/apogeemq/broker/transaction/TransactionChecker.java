@@ -1,11 +1,13 @@
 package io.apogeemq.broker.transaction;
 
 import io.apogeemq.broker.copy.Copy;
+import io.apogeemq.broker.copy.SourceRecord;
 import io.apogeemq.broker.delay.TimedWork;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.append.AppendReceipt;
+import io.apogeemq.store.retention.LogHolds;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -83,6 +85,37 @@ final class TransactionChecker implements TimedWork {
         return 0;
     }
 
+    /**
+     * Moves the oldest half message if it holds a log file that a full disk needs back. Asks no
+     * producer, since questions are counted.
+     *
+     * @return as {@link TimedWork#run}
+     */
+    long carryForward() {
+        long oldest = halves.nextOpen(0);
+        if (oldest == HalfMessages.NONE || store.retention().holds().wantedBelow() == 0) {
+            return UNTIL_WOKEN;
+        }
+        reader.read(oldest, this::carry);
+        return halves.nextOpen(0) == oldest ? UNTIL_WOKEN : 0;
+    }
+
+    private void carry(HalfRecord half) {
+        SourceRecord record = half.record();
+        LogHolds holds = store.retention().holds();
+        // A producer can't commit what was moved, so it gets its usual time first.
+        if (record.physicalOffset() >= holds.wantedBelow()
+                || half.ageMillis(store.now()) < config.get().timeout().toMillis()) {
+            return;
+        }
+        if (ending.isOrphan(half) || reader.isStoredAgain(half)) {
+            ending.rollBack(record.queueOffset());
+        } else {
+            move(half, halves.checks(record.queueOffset()));
+            holds.carried(receipt.isStored() ? record.recordBytes() : 0);
+        }
+    }
+
     private void visit(long queueOffset, TransactionConfig now) {
         HalfReader.Result result = reader.read(queueOffset, half -> lookAfter(half, now));
         if (result == HalfReader.Result.LOST) {
@@ -96,6 +129,10 @@ final class TransactionChecker implements TimedWork {
 
     private void lookAfter(HalfRecord half, TransactionConfig now) {
         long queueOffset = half.record().queueOffset();
+        if (ending.isOrphan(half)) {
+            ending.rollBack(queueOffset);
+            return;
+        }
         int checks = halves.checks(queueOffset);
         long age = half.ageMillis(store.now());
         boolean isLongHere =

@@ -19,7 +19,7 @@ import java.util.concurrent.Executor;
 /**
  * The transactions of a broker: builds the parts of this package and finds the open transactions.
  *
- * <p>Threads: built before the store accepts messages; two tasks of the thread {@code timer}.
+ * <p>Threads: built before the store accepts messages; tasks of the thread {@code timer}.
  */
 public final class Transactions implements AutoCloseable {
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
@@ -30,6 +30,7 @@ public final class Transactions implements AutoCloseable {
     private final OpRecords opRecords;
     private final EndTransactionProcessor processor;
     private final TransactionAdmin admin;
+    private final TimerThread.Task carrying;
 
     /** What transactions need of the rest of the broker. */
     public record Environment(
@@ -61,8 +62,7 @@ public final class Transactions implements AutoCloseable {
                         broker.copier,
                         () -> recording.runWithin(OpRecords.INTERVAL_MILLIS));
         LogThrottle refusals = new LogThrottle(LOG_INTERVAL, broker.clock);
-        timer.add(
-                "transaction checks",
+        TransactionChecker checker =
                 new TransactionChecker(
                         halves,
                         reader,
@@ -70,7 +70,9 @@ public final class Transactions implements AutoCloseable {
                         new CheckRequests(broker.producers, identity.brokerName()),
                         store,
                         () -> TransactionConfig.read(broker.live.values()),
-                        refusals));
+                        refusals);
+        timer.add("transaction checks", checker);
+        this.carrying = timer.add("old transactions", checker::carryForward);
         this.admin =
                 new TransactionAdmin(
                         halves,
@@ -111,6 +113,11 @@ public final class Transactions implements AutoCloseable {
                 TopicName.TRANSACTION_HALF,
                 0,
                 Math.max(0, offsets.committed(OpRecords.GROUP, TopicName.TRANSACTION_HALF, 0)));
+    }
+
+    /** Has half messages moved out of the log files that a full disk needs back. */
+    public void carryForward() {
+        carrying.runWithin(0);
     }
 
     /** No copy below this physical offset lacks its op record. */

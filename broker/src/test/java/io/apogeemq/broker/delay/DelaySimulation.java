@@ -24,6 +24,7 @@ import io.apogeemq.store.index.IndexConfig;
 import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
+import io.apogeemq.store.retention.LogHolds;
 import io.apogeemq.store.retention.RetentionConfig;
 import io.apogeemq.store.timer.TimerConfig;
 import io.apogeemq.store.timer.TimerStore;
@@ -116,10 +117,10 @@ final class DelaySimulation {
                         .delayLevels(LEVELS)
                         .retention(
                                 new RetentionConfig(
-                                        Duration.ofSeconds(40),
+                                        Duration.ofSeconds(seed % 2 == 0 ? 40 : 25),
                                         IntStream.range(0, 24).boxed().collect(Collectors.toSet()),
                                         Duration.ofMillis(50),
-                                        0.9,
+                                        seed % 2 == 0 ? 0.9 : 0, // 0: waiting messages are carried
                                         0.95,
                                         0.99,
                                         false,
@@ -234,13 +235,15 @@ final class DelaySimulation {
                         ? store.offsets().max()
                         : Math.min(progress.copiedBelow(), Timers.copiedBelow(timerStore, store));
         CopiedSources copied = new CopiedSources(store, from);
-        MessageCopier copier = new MessageCopier(store, HOST, topic -> true);
+        MessageCopier copier = new MessageCopier(store, HOST, topic -> 8);
         levels[0] = new DelayLevels(LEVELS, progress.offsets(), store, copier, copied, timer);
         timers = new Timers(store, TIMERS, timerStore, copier, copied, clock, Runnable::run);
         timersTask = timer.add("timers", timers);
         progress.follow(levels[0]::offsets, () -> Long.MAX_VALUE);
         timer.add("progress", progress);
-        store.keepFrom(() -> Math.min(levels[0].oldestWaiting(), timers.oldestWaiting()));
+        LogHolds holds = store.retention().holds();
+        holds.add("levels", levels[0]::oldestWaiting, levels[0]::wake);
+        holds.add("timers", timers::oldestWaiting, () -> timersTask.runWithin(0));
         store.start();
         timer.start();
     }
@@ -280,7 +283,13 @@ final class DelaySimulation {
                                 Long.toString(level > 0 ? level : asked),
                                 PropertyKeys.UNIQUE_KEY,
                                 Integer.toString(id)),
-                        id + " ".repeat(random.nextInt(700)));
+                        id
+                                + " "
+                                        .repeat(
+                                                random.nextInt(
+                                                        config.retention().cleanRatio() > 0
+                                                                ? 700
+                                                                : 3400)));
         if (receipt.isStored()) {
             long due =
                     level > 0 ? receipt.storeTimestamp() + LEVELS.get(level - 1).toMillis() : asked;

@@ -18,6 +18,7 @@ import io.apogeemq.remoting.protocol.timer.WaitingTimerList;
 import io.apogeemq.store.RefusingFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages with a delivery time, sent to a running broker. */
 class TimersTest {
@@ -119,6 +121,52 @@ class TimersTest {
             assertEquals(ResponseCode.ILLEGAL_OPERATION, recall(broker, "Other", handle).code());
             assertEquals(1, broker.maxOffset("Orders", 0));
         }
+    }
+
+    /** Message and recall are each put in the timer topic again if they wait for more than 48 hours. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2, 10})
+    void keepsARecallWhileTheBrokerIsDownForDays(int recallAfterMinutes) {
+        try (BrokerFixture broker = new BrokerFixture(directory)) {
+            broker.createTopic("Orders", 1, 6);
+            String delay = "TIMER_DELAY_SEC\1" + Duration.ofHours(48).plusMinutes(5).toSeconds();
+            Answer first = broker.send("Orders", 0, delay + "\2UNIQ_KEY\1A\2");
+            broker.send("Orders", 0, delay + "\2UNIQ_KEY\1B\2");
+            broker.skip(Duration.ofMinutes(recallAfterMinutes));
+            assertEquals(
+                    ResponseCode.SUCCESS,
+                    recall(broker, "Orders", first.fields().get("recallHandle")).code());
+
+            broker.restartAfter(Duration.ofHours(49));
+
+            assertEquals("B", broker.pullStored("Orders", 0, 0).messages().get(0).msgId());
+        }
+    }
+
+    @Test
+    void reportsRatesAndHowFarDeliveriesAreBehind() {
+        RefusingFiles files = new RefusingFiles();
+        try (BrokerFixture broker = new BrokerFixture(files, directory)) {
+            broker.createTopic("Orders", 1, 6);
+            broker.send("Orders", 0, "TIMER_DELAY_SEC\0013600\2");
+            await().until(() -> row(broker, "timerEnqueueTps") > 0);
+            assertEquals(0, row(broker, "timerDequeueTps"));
+            assertEquals(0, row(broker, "timerReadBehind"));
+            broker.send("Orders", 0, "TIMER_DELAY_MS\001100\2");
+            await().until(() -> row(broker, "timerDequeueTps") > 0);
+
+            files.fail(
+                    RefusingFiles.Operation.WRITE,
+                    path -> path.toString().contains("commitlog"),
+                    "Input/output error");
+            broker.skip(Duration.ofHours(2));
+
+            await().until(() -> Math.abs(row(broker, "timerReadBehind") - 3600) < 100);
+        }
+    }
+
+    private static double row(BrokerFixture broker, String name) {
+        return Double.parseDouble(broker.status().get(name));
     }
 
     private static Answer recall(BrokerFixture broker, String topic, String handle) {

@@ -107,7 +107,7 @@ class RedrivePowerCutTest {
             redrives =
                     new Redrives(
                             store,
-                            new MessageCopier(store, HOST, topic -> true),
+                            new MessageCopier(store, HOST, topic -> 8),
                             new RedriveTargets(
                                     topics, new SystemTopics(broker.identity(), broker.topics())),
                             HOST,

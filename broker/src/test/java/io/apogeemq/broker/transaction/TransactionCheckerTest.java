@@ -59,7 +59,7 @@ class TransactionCheckerTest {
                         halves,
                         new HalfReader(store),
                         new HalfEnding(
-                                halves, new MessageCopier(store, HOST, topic -> true), () -> {}),
+                                halves, new MessageCopier(store, HOST, topic -> 8), () -> {}),
                         new CheckRequests(
                                 ProducerGroupsFixture.of("PG", producer, clock), "broker-a"),
                         store,

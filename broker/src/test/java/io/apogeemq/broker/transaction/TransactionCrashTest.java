@@ -176,7 +176,7 @@ class TransactionCrashTest {
                                     new LiveConfig(BROKER.values(), Optional.empty(), clock),
                                     store,
                                     new MessageCopier(
-                                            store, HostAddress.of(new byte[4], 1), topic -> true),
+                                            store, HostAddress.of(new byte[4], 1), topic -> 8),
                                     offsets,
                                     ProducerGroupsFixture.of(GROUP, producer, clock),
                                     new AckPolicy(

@@ -96,6 +96,10 @@ public final class PropertyKeys {
     public static final String TIMER_ENQUEUE_MS = "TIMER_ENQUEUE_MS";
     public static final String TIMER_DEQUEUE_MS = "TIMER_DEQUEUE_MS";
     public static final String TIMER_ROLL_TIMES = "TIMER_ROLL_TIMES";
+
+    /** Marks a waiting message that was copied out of an old log file; ApogeeMQ only. */
+    public static final String TIMER_CARRIED = "TIMER_CARRIED";
+
     public static final String TIMER_OUT_MS = "TIMER_OUT_MS";
     public static final String TIMER_DELETE_UNIQUE_KEY = "TIMER_DEL_UNIQKEY";
     public static final String TIMER_DELAY_LEVEL = "TIMER_DELAY_LEVEL";

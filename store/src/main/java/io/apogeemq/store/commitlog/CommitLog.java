@@ -4,6 +4,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.common.message.SysFlag;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.BatchAppendRequest;
@@ -175,7 +176,8 @@ public final class CommitLog implements FilePreallocator.Progress {
         boolean isPlain = isPlain(request.sysFlag());
         boolean numbered = SysFlag.isQueued(request.sysFlag());
 
-        Optional<Refusal> refusal = lockWithRoom(recordBytes, isCopy);
+        Optional<Refusal> refusal =
+                lockWithRoom(recordBytes, isCopy || (!gate.isOpen() && isJournal(request.topic())));
         if (refusal.isPresent()) {
             refuse(receipt, refusal.get().reason(), refusal.get().detail());
             return;
@@ -663,6 +665,13 @@ public final class CommitLog implements FilePreallocator.Progress {
         } finally {
             appendLock.unlock();
         }
+    }
+
+    /** The broker's own small records are accepted as copies are: old files can't go without them. */
+    private static boolean isJournal(String topic) {
+        return topic.equals(TopicName.TRANSACTION_OP)
+                || (topic.startsWith(TopicName.SYSTEM_PREFIX)
+                        && !topic.equals(TopicName.TIMER_WHEEL));
     }
 
     /** Whether {@link RecentAppends} holds all that the dispatch needs for such a record. */

@@ -55,6 +55,7 @@ public final class ConsumeQueue {
     private volatile long minOffset; // written under lock; right for a log that begins at minFor
     private volatile long minFor; // written under lock, after minOffset
     private volatile long maxOffset; // written under lock, after the entry
+    private volatile long expiredBelow; // written by: retention
     private volatile TailBuffer tail; // written under lock
     private volatile boolean deleted; // written under lock
     private long
@@ -143,6 +144,16 @@ public final class ConsumeQueue {
             correctMinOffset(logMin);
         }
         return minOffset;
+    }
+
+    /** Offset of the first entry that readers get: the log has its message, which has not expired. */
+    public long firstReadable() {
+        return Math.max(minOffset(), expiredBelow);
+    }
+
+    /** Hides the entries below an offset from readers, until the store is closed. */
+    public void expireBelow(long queueOffset) {
+        expiredBelow = queueOffset;
     }
 
     private void correctMinOffset(long logMin) {

@@ -90,7 +90,7 @@ public final class MessageReader {
             return new ReadResult.NoSuchQueue();
         }
         ConsumeQueue queue = found.get();
-        long min = queue.minOffset();
+        long min = queue.firstReadable();
         long max = queue.maxOffset();
         long from = request.queueOffset();
         if (from == max) {
@@ -304,7 +304,7 @@ public final class MessageReader {
      * @return the offset of a message, or the end (LOWER) or the beginning (UPPER) if there is none
      */
     public long offsetByTime(ConsumeQueue queue, long timestamp, TimeBoundary boundary) {
-        long min = queue.minOffset();
+        long min = queue.firstReadable();
         long max = queue.maxOffset();
         long low = min;
         long high = max;

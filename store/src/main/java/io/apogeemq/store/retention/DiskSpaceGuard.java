@@ -58,13 +58,18 @@ public final class DiskSpaceGuard {
         return isRefusing;
     }
 
-    /** Refuses or accepts messages according to the disk usage. */
-    void judge(DiskUsage logDisk, DiskUsage rootDisk, RetentionConfig config) {
+    /**
+     * Refuses or accepts messages according to the disk usage.
+     *
+     * @param heldBy what keeps old files from being deleted; may be empty
+     */
+    void judge(DiskUsage logDisk, DiskUsage rootDisk, RetentionConfig config, String heldBy) {
         lock.lock();
         try {
             Optional<String> problem = problem(logDisk, rootDisk, config);
             if (problem.isPresent()) {
-                refuse(problem.get(), !reserve.isThere(config.reserveBytes()));
+                String cause = heldBy.isEmpty() ? "" : "; the oldest files are held by " + heldBy;
+                refuse(problem.get() + cause, !reserve.isThere(config.reserveBytes()));
             } else if (isRefusing) {
                 isRefusing = false;
                 gate.resume();

@@ -60,7 +60,7 @@ public final class RetentionPlan {
             long replicasFrom,
             boolean isRequested) {
 
-        private double fullest() {
+        double fullest() {
             return Math.max(logDisk.usedRatio(), rootDisk.usedRatio());
         }
     }

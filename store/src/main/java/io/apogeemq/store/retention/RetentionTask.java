@@ -1,6 +1,7 @@
 package io.apogeemq.store.retention;
 
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.store.commitlog.CommitLog;
@@ -9,11 +10,14 @@ import io.apogeemq.store.commitlog.RecordProbe;
 import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.dispatch.DerivedStore;
 import io.apogeemq.store.file.MappedFile;
+import io.apogeemq.store.queue.ConsumeQueue;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,10 +44,19 @@ public final class RetentionTask implements AutoCloseable {
     /** Interval of checks while messages are refused. */
     private static final Duration REFUSING_INTERVAL = Duration.ofSeconds(1);
 
+    /** Interval of checks while waiting messages are carried out of the oldest files. */
+    private static final Duration CARRYING_INTERVAL = Duration.ofMillis(200);
+
+    /** The log grows by at least this much before it causes an early check. */
+    private static final long LEAST_GROWTH_BYTES = 1 << 20;
+
     private final CommitLog commitLog;
     private final List<DerivedStore> derived;
     private final DiskSpaceGuard guard;
     private final LongSupplier notNeededBelow;
+    private final LogHolds holds;
+    private final DeadLetterRetention deadLetters;
+    private final LogThrottle heldWarnings;
     private final Runnable forgetDeletedTopics;
     private final Clock clock;
     private final ZoneId zone;
@@ -55,6 +68,7 @@ public final class RetentionTask implements AutoCloseable {
 
     private volatile long masterLogStart = LEADS;
     private volatile LongSupplier replicasFrom = () -> Long.MAX_VALUE;
+    private volatile long lookAtLogEnd = Long.MAX_VALUE; // written by: retention
     private volatile RetentionConfig config;
     private final AtomicInteger requestedFiles = new AtomicInteger();
     private volatile boolean derivedIsDue; // set by any thread, cleared by the retention thread
@@ -64,6 +78,8 @@ public final class RetentionTask implements AutoCloseable {
     private final List<MappedFile> stillMapped = new ArrayList<>();
     private long nextNanos;
     private int deletedInRound;
+    private boolean waitsForHolders;
+    private long nextExpiryNanos;
     private volatile String trouble = ""; // any thread reads
 
     /**
@@ -77,6 +93,8 @@ public final class RetentionTask implements AutoCloseable {
             List<DerivedStore> derived,
             DiskSpaceGuard guard,
             LongSupplier notNeededBelow,
+            LogHolds holds,
+            DeadLetterRetention deadLetters,
             Runnable forgetDeletedTopics,
             RetentionConfig config,
             Clock clock,
@@ -86,11 +104,15 @@ public final class RetentionTask implements AutoCloseable {
         this.derived = List.copyOf(derived);
         this.guard = guard;
         this.notNeededBelow = notNeededBelow;
+        this.holds = holds;
+        this.deadLetters = deadLetters;
+        this.heldWarnings = new LogThrottle(Duration.ofMinutes(10), clock);
         this.forgetDeletedTopics = forgetDeletedTopics;
         this.config = config;
         this.clock = clock;
         this.zone = zone;
         this.nextNanos = clock.nanoTime();
+        this.nextExpiryNanos = nextNanos;
         this.loop =
                 loops.loop(
                         "retention",
@@ -103,9 +125,10 @@ public final class RetentionTask implements AutoCloseable {
      */
     public void start() {
         try {
-            guard.judge(guard.logDisk(), guard.rootDisk(), config);
-        } catch (IOException e) {
-            log.warn("disk usage can't be read, will retry", e);
+            guard.judge(guard.logDisk(), guard.rootDisk(), config, "");
+            expireDeadLetters(config);
+        } catch (IOException | UncheckedIOException e) {
+            log.warn("disk usage or dead letters can't be read, will retry", e);
         }
         loop.start();
     }
@@ -113,6 +136,11 @@ public final class RetentionTask implements AutoCloseable {
     /** Why the last round failed; empty if it did not. */
     public String trouble() {
         return trouble;
+    }
+
+    /** What keeps log files, whatever their age. */
+    public LogHolds holds() {
+        return holds;
     }
 
     /** Changes the settings. */
@@ -145,6 +173,13 @@ public final class RetentionTask implements AutoCloseable {
         replicasFrom = oldestNeeded;
     }
 
+    /** The log has grown. A burst must not fill a small disk between two checks. Hot. */
+    public void onWritten() {
+        if (commitLog.writtenOffset() >= lookAtLogEnd) {
+            loop.wake();
+        }
+    }
+
     /** Starts to delete expired files, whatever the hour. */
     public void requestExpired() {
         requestedFiles.set(ROUNDS_PER_REQUEST * config.mostFilesPerRound());
@@ -168,13 +203,17 @@ public final class RetentionTask implements AutoCloseable {
     }
 
     private long turn() {
-        boolean isAsked = requestedFiles.get() > 0 || derivedIsDue;
+        boolean isAsked =
+                requestedFiles.get() > 0
+                        || derivedIsDue
+                        || commitLog.writtenOffset() >= lookAtLogEnd;
         long wait = nextNanos - clock.nanoTime();
         if (wait > 0 && !isAsked) {
             return wait;
         }
         RetentionConfig now = config;
         boolean goesOn = false;
+        lookAtLogEnd = Long.MAX_VALUE;
         try {
             goesOn = look(now);
             trouble = "";
@@ -191,8 +230,8 @@ public final class RetentionTask implements AutoCloseable {
     }
 
     private Duration interval(RetentionConfig now) {
-        boolean isImpatient = guard.isRefusing() && now.interval().compareTo(REFUSING_INTERVAL) > 0;
-        return isImpatient ? REFUSING_INTERVAL : now.interval();
+        Duration most = guard.isRefusing() ? REFUSING_INTERVAL : now.interval();
+        return Collections.min(List.of(now.interval(), waitsForHolders ? CARRYING_INTERVAL : most));
     }
 
     /** Deletes at most one file; returns whether to continue at once. */
@@ -211,13 +250,24 @@ public final class RetentionTask implements AutoCloseable {
             derivedIsDue = false;
             deleteDerived();
         }
+        expireDeadLetters(now);
         return isRequestUnfinished;
+    }
+
+    private void expireDeadLetters(RetentionConfig now) {
+        if (clock.nanoTime() - nextExpiryNanos >= 0) {
+            nextExpiryNanos = clock.nanoTime() + now.interval().toNanos();
+            deadLetters.expireBefore(clock.millis() - now.fileReservedTime().toMillis());
+        }
     }
 
     private List<RetentionPlan.Removal> plan(RetentionConfig now) throws IOException {
         DiskUsage logDisk = guard.logDisk();
         DiskUsage rootDisk = guard.rootDisk();
-        guard.judge(logDisk, rootDisk, now);
+        guard.judge(logDisk, rootDisk, now, holds.blockers());
+        lookAtLogEnd =
+                commitLog.writtenOffset()
+                        + Math.max(LEAST_GROWTH_BYTES, logDisk.usableBytes() / 16);
         stillMapped.removeIf(file -> !file.isMapped());
         long promised = stillMapped.stream().mapToLong(MappedFile::fileBytes).sum();
         boolean isOneDisk = logDisk.isSameDiskAs(rootDisk);
@@ -233,9 +283,40 @@ public final class RetentionTask implements AutoCloseable {
                         requestedFiles.get() > 0);
         List<RetentionPlan.LogFile> oldest = oldestFiles(now, situation.notNeededBelow());
         long followed = masterLogStart;
-        return followed == LEADS
-                ? RetentionPlan.of(oldest, situation, now)
-                : RetentionPlan.ofReplica(oldest, situation.notNeededBelow(), followed);
+        return notHeld(
+                followed == LEADS
+                        ? RetentionPlan.of(oldest, situation, now)
+                        : RetentionPlan.ofReplica(oldest, situation.notNeededBelow(), followed),
+                situation.fullest() > now.cleanRatio(),
+                logDisk);
+    }
+
+    /** The part of a plan that no waiting message holds; if that is none, tells the holders. */
+    private List<RetentionPlan.Removal> notHeld(
+            List<RetentionPlan.Removal> due, boolean isUrgent, DiskUsage logDisk) {
+        long keptFrom = holds.keptFrom();
+        List<RetentionPlan.Removal> free =
+                due.stream().takeWhile(it -> it.file().endOffset() <= keptFrom).toList();
+        boolean isHeld = free.isEmpty() && !due.isEmpty();
+        holds.due(commitLog.minOffset(), isHeld ? carryLimit(due, logDisk) : 0, isUrgent);
+        waitsForHolders = isHeld && isUrgent;
+        if (waitsForHolders
+                && !holds.blockers().isEmpty()
+                && heldWarnings.pass() != LogThrottle.SUPPRESSED) {
+            log.warn(
+                    "the disk fills and waiting messages hold the oldest log file; they are copied"
+                            + " forward, which helps unless they fill the disk heldBy={} used={}",
+                    holds.blockers(),
+                    logDisk.percentText());
+        }
+        return free;
+    }
+
+    /** Copies take space before their files give any back: one file, or half of what is free. */
+    private static long carryLimit(List<RetentionPlan.Removal> due, DiskUsage logDisk) {
+        RetentionPlan.LogFile first = due.get(0).file();
+        long room = Math.max(first.endOffset(), first.firstOffset() + logDisk.usableBytes() / 2);
+        return Math.min(room, due.get(due.size() - 1).file().endOffset());
     }
 
     private List<RetentionPlan.LogFile> oldestFiles(RetentionConfig now, long limit) {
@@ -264,7 +345,12 @@ public final class RetentionTask implements AutoCloseable {
     }
 
     private void delete(RetentionPlan.Removal removal) throws IOException {
+        Map<ConsumeQueue, Long> before =
+                removal.why() == RetentionPlan.Why.DISK_NEARLY_FULL
+                        ? deadLetters.starts()
+                        : Map.of();
         MappedFile file = commitLog.deleteFirst();
+        deadLetters.warnOfLossSince(before);
         log.info(
                 "log file deleted file={} why={} lastMessage={}",
                 file.path(),

@@ -1,7 +1,9 @@
 package io.apogeemq.store.timer;
 
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -22,6 +24,8 @@ public final class DueTimers {
     private int[] recordBytes = {};
     private int[] flags = {};
     private final Set<String> recalled = new HashSet<>();
+    private int carriedPolled; // units that pollCarried has passed
+    private final Map<Long, Long> newestCopies = new HashMap<>();
 
     public boolean isEmpty() {
         return next == loaded;
@@ -66,6 +70,22 @@ public final class DueTimers {
         return recalled;
     }
 
+    /** Where the next record is that was carried forward, oldest first; negative if none is left. */
+    public long pollCarried() {
+        while (carriedPolled < loaded) {
+            int index = carriedPolled++;
+            if ((flags[index] & TimerUnit.CARRIED) != 0) {
+                return physicalOffsets[index];
+            }
+        }
+        return TimerStore.NONE;
+    }
+
+    /** Physical offset of the newest carried copy by that of its original, for the caller to fill. */
+    public Map<Long, Long> newestCopies() {
+        return newestCopies;
+    }
+
     /** Goes on to the next one. */
     public void removeFirst() {
         next++;
@@ -92,6 +112,8 @@ public final class DueTimers {
         loaded = 0;
         next = 0;
         recalled.clear();
+        carriedPolled = 0;
+        newestCopies.clear();
         if (order.length > KEPT_CAPACITY) {
             resize(0);
         }

@@ -46,8 +46,6 @@ public final class TimerStore implements AutoCloseable {
     /** There is no timer. */
     public static final long NONE = TimerWheel.NONE;
 
-    private static final long NONE_WAITS = Long.MAX_VALUE;
-
     /** Growth of the CommitLog after which the files are flushed even without a change. */
     private static final long LOG_BETWEEN_FLUSHES = 64 << 20;
 
@@ -56,6 +54,7 @@ public final class TimerStore implements AutoCloseable {
     private final AtomicFile checkFile;
     private final TimerLog log;
     private final TimerWheel wheel;
+    private final OldestTimers oldest;
     private final Clock clock;
     private final TimerUnit unit = new TimerUnit();
 
@@ -92,6 +91,7 @@ public final class TimerStore implements AutoCloseable {
         this.checkFile = new AtomicFile(files, layout.timerCheckFile());
         this.log = new TimerLog(files, layout.timerLogDir(), config.logFileBytes());
         this.wheel = new TimerWheel(config.slots());
+        this.oldest = new OldestTimers(log, wheel);
     }
 
     // ---- opening
@@ -245,6 +245,7 @@ public final class TimerStore implements AutoCloseable {
      *
      * @param isRolled whether it is to be put in the timer topic again at that time
      * @param isRecall whether it recalls a message that is due in the same second
+     * @param isCarried whether it replaces an older record that is due in the same second
      * @param topicHash hash of the name of the topic that the message is for
      */
     public void add(
@@ -252,6 +253,7 @@ public final class TimerStore implements AutoCloseable {
             long dueMillis,
             boolean isRolled,
             boolean isRecall,
+            boolean isCarried,
             long physicalOffset,
             int recordBytes,
             int topicHash)
@@ -262,7 +264,8 @@ public final class TimerStore implements AutoCloseable {
             int flags =
                     TimerUnit.MESSAGE
                             | (isRolled ? TimerUnit.ROLLED : 0)
-                            | (isRecall ? TimerUnit.RECALL : 0);
+                            | (isRecall ? TimerUnit.RECALL : 0)
+                            | (isCarried ? TimerUnit.CARRIED : 0);
             unit.set(
                     flags,
                     clock.millis(),
@@ -322,9 +325,9 @@ public final class TimerStore implements AutoCloseable {
         return next < from ? NONE : next;
     }
 
-    /** Number of timers in the wheel. Reads it all. */
+    /** Number of timers that wait. Reads the whole wheel. */
     public long size() {
-        return wheel.size();
+        return wheel.size() - oldest.released();
     }
 
     /** Number of timers of a second that were taken in. Any thread may ask. */
@@ -373,12 +376,14 @@ public final class TimerStore implements AutoCloseable {
         return due.isBegun();
     }
 
-    /** The timers of a second, also of delivered ones in the current second; changes nothing. */
-    public DueTimers peek(long ofSecond) throws IOException {
-        DueTimers all = new DueTimers();
-        all.begin(ofSecond);
-        read(ofSecond, all);
-        return all;
+    /** Whether no timer of a second can have been delivered, even if the clock was set back. */
+    public boolean isUntouched(long ofSecond) {
+        return ofSecond > Math.max(second, unsettledUntil);
+    }
+
+    /** Begins to read the timers of a second; changes nothing. */
+    public SecondReader reader(long ofSecond) {
+        return new SecondReader(log, wheel, ofSecond);
     }
 
     private void read(long ofSecond, DueTimers into) throws IOException {
@@ -418,6 +423,7 @@ public final class TimerStore implements AutoCloseable {
             ahead.begin(NONE);
         }
         second = newSecond;
+        oldest.deliveredBefore(newSecond);
         interrupted.keySet().removeIf(over -> over < newSecond);
         if (newSecond > unsettledUntil && isComplete()) {
             delivered = new Delivered(takenInBelow, newSecond, logEnd);
@@ -541,16 +547,9 @@ public final class TimerStore implements AutoCloseable {
         }
     }
 
-    /**
-     * Physical offset of the oldest record that waits, or 2^63-1. Reads the whole wheel.
-     */
-    public long oldestRecord() throws IOException {
-        long oldest = wheel.firstUnit(NONE_WAITS);
-        if (oldest == NONE_WAITS) {
-            return NONE_WAITS;
-        }
-        log.write();
-        return log.read(oldest, unit) ? unit.physicalOffset() : 0;
+    /** The timers that hold the oldest log files. */
+    public OldestTimers oldest() {
+        return oldest;
     }
 
     /** Flushes everything, on a clean stop. */

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
  *    2  rolled: due later than the wheel goes, to be put in the timer topic again
  *    4  recalls a message that is due in the same second
  *    8  has a checksum (ours)
+ *   16  carried forward: replaces an older unit of the same second (ours)
  * </pre>
  *
  * Source: store spec, "Timer messages"; the format is at {@link TimerLog}.
@@ -23,6 +24,7 @@ final class TimerUnit {
     static final int ROLLED = 2;
     static final int RECALL = 4;
     static final int HAS_CHECKSUM = 8;
+    static final int CARRIED = 16;
 
     private long previous;
     private int flags;

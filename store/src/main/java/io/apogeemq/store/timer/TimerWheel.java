@@ -78,6 +78,12 @@ final class TimerWheel {
         return count(second) == 0 ? NONE : pages[pageOf(second)].getLong(slotInPage(second) + LAST);
     }
 
+    /** Whether a unit of this second is still in its slot. */
+    boolean contains(long second, long position) {
+        return count(second) > 0
+                && position >= pages[pageOf(second)].getLong(slotInPage(second) + FIRST);
+    }
+
     /** Adds a unit to a second, behind those that are there. */
     void add(long second, long position) {
         int count = count(second);

@@ -175,6 +175,7 @@ class TimerStoreModelTest {
                             entry.dueMillis,
                             false,
                             false,
+                            false,
                             entry.offset,
                             entry.bytes,
                             7);

@@ -50,6 +50,27 @@ class TimerStoreCostTest {
         }
     }
 
+    @Test
+    void readsACrowdedSecondInSmallSteps() throws IOException {
+        long due = clock.millis() + 60_000;
+        try (TimerStore timers = open(0)) {
+            for (int i = 0; i < 50_000; i++) {
+                timers.add(i, due, false, false, false, (long) i * RECORD_BYTES, RECORD_BYTES, 7);
+            }
+
+            SecondReader reader = timers.reader(due / 1000);
+            int steps = 1;
+            while (!reader.step()) {
+                steps++;
+            }
+
+            assertEquals(50, steps);
+            DueTimers all = reader.sorted();
+            assertEquals(50_000, all.size());
+            assertEquals(49_999L * RECORD_BYTES, all.physicalOffset(49_999));
+        }
+    }
+
     private TimerStore open(long logEnd) throws IOException {
         return TimerStore.open(
                 StoreFiles.onDisk(),
@@ -66,7 +87,7 @@ class TimerStoreCostTest {
     private void add(TimerStore timers, int from, int to) throws IOException {
         for (int i = from; i < to; i++) {
             long due = clock.millis() + i * 7919L % 172_800 * 1000;
-            timers.add(i, due, false, false, (long) i * RECORD_BYTES, RECORD_BYTES, 7);
+            timers.add(i, due, false, false, false, (long) i * RECORD_BYTES, RECORD_BYTES, 7);
         }
     }
 

@@ -1,0 +1,80 @@
+package io.apogeemq.broker.delay;
+
+import io.apogeemq.broker.copy.Copy;
+import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.file.MappedSlice;
+import io.apogeemq.store.timer.DueTimers;
+import java.util.Optional;
+
+/**
+ * The mark of a waiting message that was copied to the end of the timer topic, so that its log file
+ * can go. The original and all such copies wait for the same second, and only the newest of them
+ * counts. So it does not matter which of them a crash or a slave has kept.
+ *
+ * <pre>
+ * value of {@link PropertyKeys#TIMER_CARRIED}: origin, a space, wheelMillis
+ * </pre>
+ *
+ * @param origin physical offset of the original
+ * @param wheelMillis when it is delivered, or put in the timer topic again
+ */
+record Carried(long origin, long wheelMillis) {
+
+    static Optional<Carried> of(SourceRecord record) {
+        String mark = record.isCopy() ? record.property(PropertyKeys.TIMER_CARRIED) : "";
+        int space = mark.indexOf(' ');
+        if (space < 0) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(
+                    new Carried(
+                            Long.parseLong(mark.substring(0, space)),
+                            Long.parseLong(mark.substring(space + 1))));
+        } catch (NumberFormatException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The copy that takes the place of a waiting message. */
+    static Copy copyOf(SourceRecord message, long dueMillis, long wheelMillis) {
+        return Copy.of(message, TopicName.TIMER_WHEEL, 0)
+                .withProperties(
+                        message.properties().toBuilder()
+                                .put(PropertyKeys.TIMER_OUT_MS, Long.toString(dueMillis))
+                                .put(
+                                        PropertyKeys.TIMER_CARRIED,
+                                        originOf(message) + " " + wheelMillis)
+                                .build());
+    }
+
+    /** Any other copy of a waiting message: the mark must not reach a retry. */
+    static Copy unmarked(Copy copy) {
+        return copy.source().isCopy() ? copy.without(PropertyKeys.TIMER_CARRIED) : copy;
+    }
+
+    /** Notes the carried copies among the timers of a second, each once. */
+    static void findIn(DueTimers due, MessageStore store) {
+        for (long at = due.pollCarried(); at >= 0; at = due.pollCarried()) {
+            try (MappedSlice slice = store.record(at).orElse(null)) {
+                if (slice != null) {
+                    due.newestCopies().put(originOf(SourceRecord.of(slice)), at);
+                }
+            }
+        }
+    }
+
+    /** Whether a newer copy counts in place of this message. Call {@link #findIn} first. */
+    static boolean isReplaced(SourceRecord message, DueTimers due) {
+        return !due.newestCopies().isEmpty()
+                && due.newestCopies().getOrDefault(originOf(message), 0L)
+                        > message.physicalOffset();
+    }
+
+    private static long originOf(SourceRecord message) {
+        return of(message).map(Carried::origin).orElse(message.physicalOffset());
+    }
+}

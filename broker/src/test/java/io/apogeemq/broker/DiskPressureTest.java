@@ -1,0 +1,213 @@
+package io.apogeemq.broker;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.CapturedLog;
+import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.common.message.MessageId;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.offset.GetMinOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
+import io.apogeemq.remoting.protocol.send.RecallMessageRequestHeader;
+import io.apogeemq.remoting.protocol.timer.ListTimersRequestHeader;
+import io.apogeemq.remoting.protocol.timer.WaitingTimer;
+import io.apogeemq.remoting.protocol.timer.WaitingTimerList;
+import io.apogeemq.remoting.protocol.transaction.ListTransactionsRequestHeader;
+import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
+import io.apogeemq.store.RefusingFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Waiting messages and dead letters on a disk that the log fills again and again. */
+class DiskPressureTest {
+    private static final int FILE_BYTES = 1 << 20;
+    private static final int FILES_ON_DISK = 16;
+    private static final String DEAD_LETTERS = "%DLQ%billing";
+
+    @TempDir Path directory;
+    private BrokerFixture broker;
+
+    /** Only log files take space. */
+    private final class SmallDisk extends RefusingFiles {
+        @Override
+        public long totalBytes(Path path) {
+            return (long) FILES_ON_DISK * FILE_BYTES;
+        }
+
+        @Override
+        public long usableBytes(Path path) throws IOException {
+            long used = listFiles(directory.resolve("data/store/commitlog")).size();
+            return Math.max(1, FILES_ON_DISK - used) * FILE_BYTES;
+        }
+    }
+
+    @BeforeEach
+    void start() {
+        broker =
+                new BrokerFixture(
+                        store ->
+                                store.toBuilder().checkpointInterval(Duration.ofMillis(50)).build(),
+                        new SmallDisk(),
+                        directory,
+                        "mappedFileSizeCommitLog=" + FILE_BYTES,
+                        "cleanResourceInterval=100",
+                        "deleteCommitLogFilesInterval=0",
+                        "flushIntervalCommitLog=20");
+        broker.createTopic("Orders", 1, 6);
+        broker.createTopic("Bulk", 1, 6);
+    }
+
+    @AfterEach
+    void stop() {
+        broker.close();
+    }
+
+    @Test
+    void carriesWaitingMessagesForwardAndDeliversEachOnce() {
+        broker.send("Orders", 0, "DELAY\00118\2UNIQ_KEY\1level\2");
+        broker.send("Orders", 0, timer(47, "near"));
+        broker.send("Orders", 0, timer(70, "far"));
+        recall(broker.send("Orders", 0, timer(40, "recalledBefore")));
+        Answer recalledLater = broker.send("Orders", 0, timer(41, "recalledLater"));
+
+        replaceWholeLog();
+        broker.restart();
+        recall(recalledLater);
+        replaceWholeLog();
+
+        assertEquals(0, broker.maxOffset("Orders", 0));
+        WaitingTimerList listed =
+                WaitingTimerList.fromJson(
+                        broker.call(
+                                        RequestCode.LIST_TIMERS,
+                                        new ListTimersRequestHeader("", 0, 100))
+                                .body());
+        assertEquals(
+                List.of("level", "near", "far"),
+                listed.timers().stream().map(WaitingTimer::msgId).toList());
+        await().until(() -> number("timerCongestNum") == 7); // with the recalls and their messages
+        broker.restartAfter(Duration.ofHours(71));
+        broker.awaitVisible("Orders", 0, 3);
+        assertEquals(
+                List.of("level", "near", "far"),
+                broker.pull("Orders", 0, 0).messages().stream().map(MessageExt::msgId).toList());
+    }
+
+    @Test
+    void carriesAnOpenTransactionForward() {
+        broker.send("Orders", 0, "TRAN_MSG\1true\2PGROUP\1PG\2UNIQ_KEY\1half\2");
+        broker.skip(Duration.ofMinutes(1));
+
+        replaceWholeLog();
+
+        broker.restart();
+        Answer open =
+                broker.call(
+                        RequestCode.LIST_TRANSACTIONS, new ListTransactionsRequestHeader(0, 10));
+        assertEquals(1, OpenTransactionList.fromJson(open.body()).transactions().size());
+    }
+
+    @Test
+    void saysWhatHoldsALogThatIsFullOfTimers() {
+        Answer refused =
+                await().atMost(Duration.ofSeconds(60))
+                        .until(
+                                () -> broker.send("Orders", 0, timer(47, "A"), new byte[250_000]),
+                                answer ->
+                                        answer.code() != ResponseCode.SUCCESS
+                                                && answer.remark().contains("held by timers"));
+
+        assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, refused.code());
+        await().until(() -> broker.status().get("apogee.logHeldBy").contains("timers"));
+    }
+
+    @Test
+    void warnsOfDeadLettersThatGoBeforeTheirTime() {
+        for (int i = 0; i < 3; i++) {
+            addDeadLetter();
+        }
+        try (CapturedLog log = new CapturedLog()) {
+            replaceWholeLog();
+
+            await().until(
+                            () ->
+                                    log.warnings().stream()
+                                            .anyMatch(
+                                                    line ->
+                                                            line.endsWith(
+                                                                    "group=billing count=3")));
+        }
+    }
+
+    @Test
+    void deadLettersExpireThoughTheirFileStays() {
+        addDeadLetter();
+        broker.skip(Duration.ofHours(48));
+        addDeadLetter();
+        assertEquals(2, broker.pullStored(DEAD_LETTERS, 0, 1).number("maxOffset"));
+        assertEquals(0, firstDeadLetter());
+
+        broker.skip(Duration.ofHours(25));
+        await().until(() -> firstDeadLetter() == 1);
+        assertEquals(ResponseCode.PULL_OFFSET_MOVED, broker.pull(DEAD_LETTERS, 0, 0).code());
+
+        broker.restartAfter(Duration.ofDays(30));
+        assertEquals(2, firstDeadLetter());
+        addDeadLetter();
+        assertEquals(1, broker.pullStored(DEAD_LETTERS, 0, 2).messages().size());
+        assertEquals(3, broker.pull("Orders", 0, 0).messages().size());
+    }
+
+    private void addDeadLetter() {
+        long at = MessageId.parse(broker.send("Orders", 0).fields().get("msgId")).physicalOffset();
+        Answer answer =
+                broker.call(
+                        RequestCode.CONSUMER_SEND_MSG_BACK,
+                        new ConsumerSendMsgBackRequestHeader(
+                                at, "billing", -1, "", "Orders", false, 16));
+        assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
+    }
+
+    private long firstDeadLetter() {
+        return broker.call(
+                        RequestCode.GET_MIN_OFFSET, new GetMinOffsetRequestHeader(DEAD_LETTERS, 0))
+                .number("offset");
+    }
+
+    private static String timer(int hours, String key) {
+        return "TIMER_DELAY_SEC\1" + hours * 3600 + "\2UNIQ_KEY\1" + key + "\2";
+    }
+
+    private void recall(Answer sent) {
+        var header =
+                new RecallMessageRequestHeader("P", "Orders", sent.fields().get("recallHandle"));
+        await().until(
+                        () ->
+                                broker.call(RequestCode.RECALL_MESSAGE, header).code()
+                                        == ResponseCode.SUCCESS);
+    }
+
+    /** Sends until nothing is left of the present log. */
+    private void replaceWholeLog() {
+        long end = number("commitLogMaxOffset");
+        await().atMost(Duration.ofSeconds(60))
+                .until(
+                        () -> {
+                            broker.send("Bulk", 0, "", new byte[500_000]);
+                            return number("commitLogMinOffset") >= end;
+                        });
+    }
+
+    private long number(String row) {
+        return Long.parseLong(broker.status().get(row));
+    }
+}

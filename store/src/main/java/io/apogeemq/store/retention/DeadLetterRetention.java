@@ -1,0 +1,79 @@
+package io.apogeemq.store.retention;
+
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.store.queue.ConsumeQueue;
+import io.apogeemq.store.queue.ConsumeQueueTable;
+import io.apogeemq.store.read.MessageReader;
+import io.apogeemq.store.read.TimeBoundary;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Expires dead letters by their own age: on a quiet broker their log file stays for ever. Warns
+ * when a full disk takes them earlier, since nobody has processed them.
+ *
+ * <p>Nothing is stored: the start of each queue follows from the time.
+ *
+ * <p>Threads: {@code retention}.
+ */
+public final class DeadLetterRetention {
+    private static final Logger log = LoggerFactory.getLogger(DeadLetterRetention.class);
+
+    private final ConsumeQueueTable queues;
+    private final MessageReader reader;
+    private long expiredBeforeMillis;
+
+    public DeadLetterRetention(ConsumeQueueTable queues, MessageReader reader) {
+        this.queues = queues;
+        this.reader = reader;
+    }
+
+    /** Hides the dead letters that were stored before a time, and shows all others. */
+    void expireBefore(long millis) {
+        for (ConsumeQueue queue : deadLetterQueues()) {
+            if (millis < expiredBeforeMillis) {
+                queue.expireBelow(0); // the retention time was raised, or the clock set back
+            }
+            if (reader.storeTimestamp(queue, queue.firstReadable(), 0) < millis) {
+                queue.expireBelow(reader.offsetByTime(queue, millis, TimeBoundary.LOWER));
+            }
+        }
+        expiredBeforeMillis = millis;
+    }
+
+    /** Where each queue begins, for {@link #warnOfLossSince}. */
+    Map<ConsumeQueue, Long> starts() {
+        Map<ConsumeQueue, Long> starts = new LinkedHashMap<>();
+        deadLetterQueues().forEach(queue -> starts.put(queue, queue.firstReadable()));
+        return starts;
+    }
+
+    void warnOfLossSince(Map<ConsumeQueue, Long> starts) {
+        starts.forEach(
+                (queue, start) -> {
+                    long lost = queue.firstReadable() - start;
+                    if (lost > 0) {
+                        log.warn(
+                                "dead letters were deleted before fileReservedTime because the disk is"
+                                        + " nearly full, give the broker more space group={} count={}",
+                                queue.topic().substring(TopicName.DEAD_LETTER_PREFIX.length()),
+                                lost);
+                    }
+                });
+    }
+
+    private List<ConsumeQueue> deadLetterQueues() {
+        List<ConsumeQueue> found = new ArrayList<>();
+        queues.forEach(
+                queue -> {
+                    if (TopicName.isDeadLetter(queue.topic())) {
+                        found.add(queue);
+                    }
+                });
+        return found;
+    }
+}

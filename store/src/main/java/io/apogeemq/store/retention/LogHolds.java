@@ -1,0 +1,129 @@
+package io.apogeemq.store.retention;
+
+import io.apogeemq.common.concurrent.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps log files in which messages wait for their delivery. When a full disk needs such a file
+ * back, its holders are asked to carry their messages forward to the end of the log.
+ *
+ * <p>That frees nothing if most of the log waits. So a pass over the log that mostly copied is
+ * followed by a pause.
+ *
+ * <p>Threads: public methods from any; the others on the thread {@code retention}.
+ */
+public final class LogHolds {
+    private static final long NOTHING = Long.MAX_VALUE;
+    private static final long PAUSE_NANOS = Duration.ofMinutes(10).toNanos();
+
+    private final LongSupplier logEnd;
+    private final LongSupplier safeBelow;
+    private final Clock clock;
+    private final Map<String, Holder> holders = new ConcurrentSkipListMap<>();
+    private final AtomicLong carriedInPass = new AtomicLong();
+    private volatile long wantedBelow; // written by: retention
+    private volatile String blockers = ""; // written by: retention
+
+    // confined to retention
+    private long keptFrom = NOTHING;
+    private Release pending = new Release(NOTHING, 0);
+    private long passStart;
+    private long passEnd;
+    private long lastWantedNanos;
+
+    private record Holder(String name, LongSupplier oldestNeeded, Runnable wake) {}
+
+    /** Nothing below {@code keptFrom} is needed once the log is safe up to {@code copiesEnd}. */
+    private record Release(long keptFrom, long copiesEnd) {}
+
+    /** @param safeBelow end of the log that is flushed, and confirmed by the replicas */
+    public LogHolds(LongSupplier logEnd, LongSupplier safeBelow, Clock clock) {
+        this.logEnd = logEnd;
+        this.safeBelow = safeBelow;
+        this.clock = clock;
+    }
+
+    /**
+     * Adds a holder, in place of one with the same name.
+     *
+     * @param name what waits, for operators
+     * @param oldestNeeded physical offset of the oldest such message; 2^63-1 if there is none
+     * @param wake has the holder look at {@link #wantedBelow}; must not block
+     */
+    public void add(String name, LongSupplier oldestNeeded, Runnable wake) {
+        holders.put(name, new Holder(name, oldestNeeded, wake));
+    }
+
+    /** Waiting messages below this physical offset are to be carried forward. */
+    public long wantedBelow() {
+        return wantedBelow;
+    }
+
+    /** Counts a record that was carried forward. */
+    public void carried(int recordBytes) {
+        carriedInPass.addAndGet(recordBytes);
+    }
+
+    /** Names of those that hold a file which is due for deletion; empty if nobody does. */
+    public String blockers() {
+        return blockers;
+    }
+
+    /** Start of what must stay. A message stays until a crash can't take its copy any more. */
+    long keptFrom() {
+        long oldest = NOTHING;
+        for (Holder holder : holders.values()) {
+            oldest = Math.min(oldest, holder.oldestNeeded.getAsLong());
+        }
+        Release now = new Release(oldest, logEnd.getAsLong());
+        long safe = safeBelow.getAsLong();
+        if (pending.copiesEnd <= safe) {
+            keptFrom = now.copiesEnd <= safe ? oldest : pending.keptFrom;
+            pending = now;
+        } else if (oldest < pending.keptFrom) {
+            pending = new Release(oldest, pending.copiesEnd);
+        }
+        keptFrom = Math.min(keptFrom, oldest);
+        return keptFrom;
+    }
+
+    /**
+     * Notes what retention would delete if nobody held it.
+     *
+     * @param dueBelow end of those files; 0 if there are none
+     * @param isUrgent whether the disk needs their space
+     */
+    void due(long logStart, long dueBelow, boolean isUrgent) {
+        List<Holder> holding =
+                dueBelow <= keptFrom
+                        ? List.of()
+                        : holders.values().stream()
+                                .filter(it -> it.oldestNeeded.getAsLong() < dueBelow)
+                                .toList();
+        blockers = holding.stream().map(Holder::name).collect(Collectors.joining(", "));
+        boolean isPassOver = keptFrom >= passEnd;
+        if (!isUrgent || holding.isEmpty() || (isPassOver && !isNewPassUseful())) {
+            wantedBelow = 0;
+            return;
+        }
+        if (isPassOver) {
+            passStart = logStart;
+            passEnd = logEnd.getAsLong();
+            carriedInPass.set(0);
+        }
+        wantedBelow = dueBelow;
+        lastWantedNanos = clock.nanoTime();
+        holding.forEach(holder -> holder.wake.run());
+    }
+
+    private boolean isNewPassUseful() {
+        return carriedInPass.get() <= (passEnd - passStart) * 3 / 4
+                || clock.nanoTime() - lastWantedNanos > PAUSE_NANOS;
+    }
+}
