@@ -15,6 +15,7 @@ import io.apogeemq.broker.config.ScrubKeys;
 import io.apogeemq.broker.failover.FailoverConfig;
 import io.apogeemq.broker.pull.PullConfig;
 import io.apogeemq.broker.registration.RegistrationConfig;
+import io.apogeemq.broker.replication.MemberStore;
 import io.apogeemq.broker.replication.ReplicationConfig;
 import io.apogeemq.broker.send.SendConfig;
 import io.apogeemq.broker.topic.TopicRules;
@@ -253,6 +254,16 @@ public record BrokerConfig(
     /** Whether this broker accepts messages; a slave copies them. */
     boolean isMaster() {
         return ReplicationKeys.role(values) != BrokerRole.SLAVE;
+    }
+
+    MemberStore.Config member() {
+        return new MemberStore.Config(
+                identity,
+                registration.nameServers(),
+                store,
+                configDir,
+                replication(),
+                failover().isPresent());
     }
 
     ReplicationConfig replication() {

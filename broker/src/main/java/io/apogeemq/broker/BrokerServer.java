@@ -10,6 +10,7 @@ import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.RoleKeeper;
 import io.apogeemq.broker.failover.Slaves;
 import io.apogeemq.broker.failover.Stall;
+import io.apogeemq.broker.replication.MemberStore;
 import io.apogeemq.broker.replication.StoreChanges;
 import io.apogeemq.common.concurrent.FailingTasks;
 import io.apogeemq.common.concurrent.Loop;
@@ -94,7 +95,7 @@ public final class BrokerServer implements AutoCloseable {
         boolean anyPort = configured.identity().port() == 0;
         this.freePorts = anyPort ? FreePorts.reserve(configured.bindAddress()) : null;
         this.config = anyPort ? configured.onPort(freePorts.port()) : configured;
-        this.store = new MemberStore(config, files, this::onArrival, machine);
+        this.store = new MemberStore(config.member(), files, this::onArrival, machine);
         this.byConfiguration = Leadership.CONFIGURED.telling(store::markReplicated);
         this.elected = config.failover().map(failover -> new Elected(failover, files));
         this.roleThread = machine.loop("role", this::turn, this::roleThreadFailed);
@@ -237,7 +238,7 @@ public final class BrokerServer implements AutoCloseable {
             if (elected.isPresent()) {
                 elected.get().epochs.begin(next.leadership().epoch(), store.applyAll());
             } else {
-                store.fetchFromOtherSlaves(config.with(settings));
+                store.fetchFromOtherSlaves(config.with(settings).member());
                 store.applyAll();
             }
         } else if (elected.isPresent() && elected.get().epoch() == 0) {

@@ -14,6 +14,7 @@ import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.LogTruncation;
 import io.apogeemq.broker.offset.OffsetFile;
 import io.apogeemq.broker.replication.MasterTables;
+import io.apogeemq.broker.replication.MemberStore;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.topic.SystemTopics;
 import io.apogeemq.broker.topic.TopicChangeListener;
@@ -118,7 +119,7 @@ record BrokerTables(
                 leadership.isElected()
                         ? !leadership.isClean()
                         : isPromoted || store.mayHaveLostMessages();
-        mayBeShort |= files.exists(MemberStore.incompleteMarker(config));
+        mayBeShort |= files.exists(MemberStore.incompleteMarker(config.configDir()));
         LogTruncation truncation =
                 LogTruncation.open(
                         files,

@@ -25,7 +25,7 @@ enum Mistake {
             "$0 && !WRONG"),
     BEGINS_AN_EPOCH_BEFORE_THE_FLUSH(
             Layout.Kind.ELECTED,
-            "MemberStore",
+            "replication/MemberStore",
             "machine.clock().await(store.flush(),",
             "if (!WRONG) $0"),
     REPORTS_TO_THE_OLD_MASTER_WHILE_IT_LEADS(
@@ -43,7 +43,7 @@ enum Mistake {
             "!WRONG && $0"),
     KEEPS_RECORDS_BEHIND_A_HOLE(
             Layout.Kind.SYNC_MASTER,
-            "MemberStore",
+            "replication/MemberStore",
             "closed.truncate(closed.wholeBelow());",
             "if (!WRONG) $0"),
     TRUNCATES_BELOW_WHAT_IT_HAS_SHOWN(

@@ -1,11 +1,11 @@
-package io.apogeemq.broker;
+package io.apogeemq.broker.replication;
 
-import io.apogeemq.broker.replication.CatchUp;
-import io.apogeemq.broker.replication.GroupMembers;
+import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.StoreConfig;
 import io.apogeemq.store.StoreState;
 import io.apogeemq.store.append.RefusalReason;
 import io.apogeemq.store.dispatch.ArrivalListener;
@@ -14,6 +14,7 @@ import io.apogeemq.store.recovery.ClosedStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,12 +28,21 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threads: one at a time opens and closes; any reads.
  */
-final class MemberStore implements AutoCloseable {
+public final class MemberStore implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(MemberStore.class);
     private static final Duration SLAVES_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration DISK_TIMEOUT = Duration.ofMinutes(1);
 
-    private final BrokerConfig config;
+    /** @param isElected whether a controller elects the master */
+    public record Config(
+            BrokerIdentity identity,
+            List<String> nameServers,
+            StoreConfig store,
+            Path configDir,
+            ReplicationConfig replication,
+            boolean isElected) {}
+
+    private final Config config;
     private final StoreFiles files;
     private final ClosedStore closed;
     private final ArrivalListener arrivals;
@@ -41,40 +51,40 @@ final class MemberStore implements AutoCloseable {
     private volatile boolean isIncomplete;
     private volatile boolean isReplicated;
 
-    MemberStore(BrokerConfig config, StoreFiles files, ArrivalListener arrivals, Machine machine) {
+    public MemberStore(Config config, StoreFiles files, ArrivalListener arrivals, Machine machine) {
         this.config = config;
         this.files = files;
         this.closed = new ClosedStore(config.store(), files);
         this.arrivals = arrivals;
         this.machine = machine;
-        this.isIncomplete = files.exists(incompleteMarker(config));
+        this.isIncomplete = files.exists(incompleteMarker(config.configDir()));
         this.isReplicated = files.exists(replicatedMarker());
     }
 
-    static Path incompleteMarker(BrokerConfig config) {
-        return config.configDir().resolve("isIncomplete");
+    public static Path incompleteMarker(Path configDir) {
+        return configDir.resolve("isIncomplete");
     }
 
     private Path replicatedMarker() {
         return config.configDir().resolve("isReplicated");
     }
 
-    MessageStore get() {
+    public MessageStore get() {
         return store;
     }
 
     /** Opens the store for a master's log. */
-    void openAsSlave() throws IOException {
+    public void openAsSlave() throws IOException {
         openWithoutHole();
         store.follow();
         markReplicated();
-        if (config.failover().isPresent()) {
+        if (config.isElected()) {
             store.assumeConfirmed(); // recovery has put the whole log into the queues
         }
     }
 
     /** Opens the store of a configured master, with the messages that only its slaves still have. */
-    void openAsMaster() throws IOException {
+    public void openAsMaster() throws IOException {
         boolean isSynchronous = config.replication().isSynchronous();
         if (!isSynchronous && !isReplicated) {
             open(); // nobody else has what lies behind a hole
@@ -98,16 +108,15 @@ final class MemberStore implements AutoCloseable {
     }
 
     /** For a slave that an operator promotes: another one may have more of the log. */
-    void fetchFromOtherSlaves(BrokerConfig current) {
+    public void fetchFromOtherSlaves(Config current) {
         try (Caller client = machine.client()) {
             new CatchUp(config.identity().withId(0), store, machine)
                     .run(members(current, client), Duration.ZERO);
         }
     }
 
-    private GroupMembers members(BrokerConfig current, Caller client) {
-        return new GroupMembers(
-                current.identity(), current.registration().nameServers(), client, machine.clock());
+    private GroupMembers members(Config current, Caller client) {
+        return new GroupMembers(current.identity(), current.nameServers(), client, machine.clock());
     }
 
     /**
@@ -132,9 +141,9 @@ final class MemberStore implements AutoCloseable {
     }
 
     /** Waits until the whole log is on disk and in the queues, as a master needs it; returns its end. */
-    long applyAll() {
+    public long applyAll() {
         long end = store.replicaLog().restart();
-        if (config.failover().isPresent()) {
+        if (config.isElected()) {
             store.assumeConfirmed();
         } else {
             store.confirmUpTo(Long.MAX_VALUE);
@@ -145,7 +154,7 @@ final class MemberStore implements AutoCloseable {
     }
 
     /** Removes the end of the log of the closed store. */
-    void truncate(long logEnd) throws IOException {
+    public void truncate(long logEnd) throws IOException {
         markIncomplete();
         // These may count deliveries that are about to be removed; the master sends its progress.
         closed.dropTimers();
@@ -157,21 +166,21 @@ final class MemberStore implements AutoCloseable {
     }
 
     /** Lets the empty log of the closed store begin at an offset. */
-    void beginAt(long firstOffset) throws IOException {
+    public void beginAt(long firstOffset) throws IOException {
         closed.beginAt(firstOffset);
     }
 
-    boolean isIncomplete() {
+    public boolean isIncomplete() {
         return isIncomplete;
     }
 
-    void markIncomplete() throws IOException {
+    public void markIncomplete() throws IOException {
         isIncomplete = true;
-        files.createMarker(incompleteMarker(config));
+        files.createMarker(incompleteMarker(config.configDir()));
     }
 
     /** Notes for good that another broker has this log too: after a power cut none may answer. */
-    void markReplicated() {
+    public void markReplicated() {
         try {
             if (!isReplicated) {
                 files.createMarker(replicatedMarker());
@@ -182,16 +191,16 @@ final class MemberStore implements AutoCloseable {
         }
     }
 
-    void markComplete() throws IOException {
+    public void markComplete() throws IOException {
         if (isIncomplete) {
-            files.delete(incompleteMarker(config));
+            files.delete(incompleteMarker(config.configDir()));
             files.forceDirectory(config.configDir());
             isIncomplete = false;
         }
     }
 
     /** Whether the store has stopped for good, because its disk has failed. */
-    boolean isBroken() {
+    public boolean isBroken() {
         return store.state() instanceof StoreState.NotWritable refusing
                 && refusing.reason() == RefusalReason.FAIL_STOP;
     }
