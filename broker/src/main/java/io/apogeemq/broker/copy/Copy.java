@@ -32,7 +32,8 @@ public record Copy(
                 queueId,
                 source.sysFlag() & ~(SysFlag.BORN_HOST_V6 | SysFlag.STORE_HOST_V6),
                 source.reconsumeTimes(),
-                source.encodedProperties());
+                PropertyRoom.trimmed(
+                        source.encodedProperties())); // RocketMQ keeps no room for a checksum
     }
 
     /** A copy to the queue that the message was sent to; empty if its properties name none. */
@@ -61,7 +62,32 @@ public record Copy(
         for (String name : names) {
             kept = PropertyScanner.without(kept, name.getBytes(StandardCharsets.US_ASCII));
         }
-        return new Copy(source, topic, queueId, sysFlag, reconsumeTimes, kept);
+        return withEncoded(kept);
+    }
+
+    /** Sets a property. The others keep their bytes: decoding would inflate what is not UTF-8. */
+    public Copy with(String name, String value) {
+        return without(name)
+                .withMoreProperties(MessageProperties.EMPTY.with(name, value).encodeToBytes());
+    }
+
+    /** See {@link PropertyRoom#trimmed}. */
+    public Copy trimmed() {
+        return withEncoded(PropertyRoom.trimmed(properties));
+    }
+
+    /** See {@link PropertyRoom#trimmedFully}. */
+    public Copy trimmedFully() {
+        return withEncoded(PropertyRoom.trimmedFully(properties));
+    }
+
+    /** Whether a record has room for the properties. */
+    public boolean fits() {
+        return PropertyRoom.fits(properties);
+    }
+
+    private Copy withEncoded(byte[] changed) {
+        return new Copy(source, topic, queueId, sysFlag, reconsumeTimes, changed);
     }
 
     /**

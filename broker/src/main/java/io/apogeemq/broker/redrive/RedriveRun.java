@@ -14,11 +14,14 @@ import io.apogeemq.remoting.protocol.redrive.RedriveStatus;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.commitlog.RecordScanner;
+import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -104,10 +107,25 @@ final class RedriveRun {
     }
 
     /** Whether a copy was made by a redrive of these dead letters. */
-    static boolean isRedriven(RecordScanner copy, String deadLetters) {
+    static boolean isRedriven(RecordScanner copy, String deadLetters, MessageStore store) {
+        if (copy.propertiesBytes()
+                > MessageProperties.MAX_BYTES / 2) { // it may have had no room to say so
+            return read(store, copy.sourceOffset(), SourceRecord::topic)
+                            .orElse("")
+                            .equals(deadLetters)
+                    && read(store, copy.physicalOffset(), SourceRecord::reconsumeTimes).orElse(-1)
+                            == 0;
+        }
         return copy.property(FROM).equals(deadLetters)
                 && copy.property(MESSAGE_ID)
                         .endsWith(String.format("%016X", copy.sourceOffset())); // else its retry
+    }
+
+    private static <T> Optional<T> read(
+            MessageStore store, long physicalOffset, Function<SourceRecord, T> field) {
+        try (MappedSlice slice = store.record(physicalOffset).orElse(null)) {
+            return Optional.ofNullable(slice).map(SourceRecord::of).map(field);
+        }
     }
 
     RedriveStatus status() {
@@ -265,24 +283,30 @@ final class RedriveRun {
     }
 
     private String target(SourceRecord letter) {
-        return order.target().isEmpty()
-                ? DeadLetterFilter.originTopic(letter.properties())
-                : order.target();
+        return order.target().isEmpty() ? origin(letter) : order.target();
+    }
+
+    /** A dead letter that had no room for the name of its topic is a copy of a message there. */
+    private String origin(SourceRecord letter) {
+        String named = DeadLetterFilter.originTopic(letter.properties());
+        return named.isEmpty() && letter.isCopy()
+                ? read(store, letter.sourceOffset(), SourceRecord::topic).orElse("")
+                : named;
     }
 
     /** A copy that can go through all retries again. */
     private Copy copy(SourceRecord letter, String target) {
-        MessageProperties properties = letter.properties();
-        MessageProperties.Builder changed = properties.toBuilder();
-        REMOVED.forEach(changed::remove);
-        String origin = DeadLetterFilter.originTopic(properties);
-        if (TopicName.isRetry(target) && !origin.isEmpty()) {
-            changed.put(PropertyKeys.RETRY_TOPIC, origin); // the topic that consumers see
+        Copy copy = Copy.of(letter, target, targets.queue(target, letter.queueOffset()));
+        for (String name : REMOVED) {
+            copy = copy.without(name);
         }
-        changed.put(PropertyKeys.REDRIVEN_FROM, deadLetters)
-                .put(PropertyKeys.REDRIVEN_MESSAGE_ID, letter.offsetId());
-        return Copy.of(letter, target, targets.queue(target, letter.queueOffset()))
-                .withProperties(changed.build())
+        String origin = TopicName.isRetry(target) ? origin(letter) : "";
+        if (!origin.isEmpty()) {
+            copy = copy.with(PropertyKeys.RETRY_TOPIC, origin); // the topic that consumers see
+        }
+        return copy.with(PropertyKeys.REDRIVEN_FROM, deadLetters)
+                .with(PropertyKeys.REDRIVEN_MESSAGE_ID, letter.offsetId())
+                .trimmedFully()
                 .withReconsumeTimes(0);
     }
 }

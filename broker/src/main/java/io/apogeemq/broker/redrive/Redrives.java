@@ -101,7 +101,7 @@ public final class Redrives implements AutoCloseable {
         String deadLetters = GroupName.deadLetterTopic(status.order().group());
         CopiedSources earlier =
                 new CopiedSources(
-                        store, copiesFrom, copy -> RedriveRun.isRedriven(copy, deadLetters));
+                        store, copiesFrom, copy -> RedriveRun.isRedriven(copy, deadLetters, store));
         redrives.put(
                 status.id(),
                 new RedriveRun(

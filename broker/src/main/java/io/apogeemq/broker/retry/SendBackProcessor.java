@@ -13,7 +13,6 @@ import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
-import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
@@ -134,7 +133,9 @@ public final class SendBackProcessor implements RequestProcessor {
                             message.reconsumeTimes(),
                             asked.delayLevel(),
                             asked.maxReconsumeTimes());
-            TopicConfig target = isDead ? deadLetterTopic(group) : retryTopic(group);
+            Optional<Copy> retry =
+                    isDead ? Optional.empty() : retry(message, group, asked.delayLevel());
+            TopicConfig target = retry.isEmpty() ? deadLetterTopic(group) : retryTopic(group);
             if (topics.find(target.topicName()).isEmpty()) {
                 if (!mayBlock) {
                     continueSlowly(request, reply);
@@ -142,11 +143,7 @@ public final class SendBackProcessor implements RequestProcessor {
                 }
                 topics.createIfAbsent(target);
             }
-            Copy copy =
-                    isDead
-                            ? deadLetter(message, target.topicName())
-                            : retry(message, group, target, asked.delayLevel());
-            append(copy, reply, mayBlock);
+            append(retry.orElseGet(() -> deadLetter(message, target.topicName())), reply, mayBlock);
         }
     }
 
@@ -210,65 +207,64 @@ public final class SendBackProcessor implements RequestProcessor {
                 GroupName.deadLetterTopic(group.groupName()), 1, 1, QueuePermission.READ_WRITE);
     }
 
-    private Copy retry(
-            SourceRecord message,
-            SubscriptionGroupConfig group,
-            TopicConfig target,
-            int askedLevel) {
-        int times = message.reconsumeTimes();
-        int queueId = ThreadLocalRandom.current().nextInt(target.writeQueueNums());
-        MessageProperties.Builder properties =
-                withOrigin(message)
-                        .put(PropertyKeys.REAL_TOPIC, target.topicName())
-                        .put(PropertyKeys.REAL_QUEUE_ID, Integer.toString(queueId));
-        OptionalLong delay = rules.delayMillis(group, times, askedLevel);
-        Copy copy;
+    /**
+     * The next attempt. It comes at once if the properties have no room for a delay. There is none if
+     * they can't name the message's topic: the listener would take it for another kind of message.
+     */
+    private Optional<Copy> retry(
+            SourceRecord message, SubscriptionGroupConfig group, int askedLevel) {
+        String topic = GroupName.retryTopic(group.groupName());
+        int queueId = ThreadLocalRandom.current().nextInt(group.retryQueueNums());
+        Copy later =
+                delayed(message, group, askedLevel)
+                        .with(PropertyKeys.REAL_TOPIC, topic)
+                        .with(PropertyKeys.REAL_QUEUE_ID, Integer.toString(queueId))
+                        .trimmed();
+        return Optional.of(later.fits() ? later : returned(message, topic, queueId).trimmed())
+                .filter(Copy::fits);
+    }
+
+    private Copy delayed(SourceRecord message, SubscriptionGroupConfig group, int askedLevel) {
+        OptionalLong delay = rules.delayMillis(group, message.reconsumeTimes(), askedLevel);
         if (delay.isPresent()) {
             long due = clock.millis() + delay.getAsLong();
-            properties.put(PropertyKeys.TIMER_OUT_MS, Long.toString(due));
-            copy = Copy.of(message, TopicName.TIMER_WHEEL, 0);
-        } else {
-            int level = rules.level(times, askedLevel);
-            properties.put(PropertyKeys.DELAY, Integer.toString(level));
-            copy = Copy.of(message, TopicName.SCHEDULE, level - 1);
+            return returned(message, TopicName.TIMER_WHEEL, 0)
+                    .with(PropertyKeys.TIMER_OUT_MS, Long.toString(due));
         }
-        return copy.withProperties(properties.build()).withReconsumeTimes(times + 1);
+        int level = rules.level(message.reconsumeTimes(), askedLevel);
+        return returned(message, TopicName.SCHEDULE, level - 1)
+                .with(PropertyKeys.DELAY, Integer.toString(level));
     }
 
     private static Copy deadLetter(SourceRecord message, String topic) {
-        MessageProperties.Builder properties = withOrigin(message);
-        MessageProperties origin = properties.build();
-        return Copy.of(message, topic, 0)
-                .withProperties(
-                        properties
-                                .put(
-                                        PropertyKeys.DLQ_ORIGIN_TOPIC,
-                                        origin.getOr(PropertyKeys.RETRY_TOPIC, message.topic()))
-                                .put(
-                                        PropertyKeys.DLQ_ORIGIN_MESSAGE_ID,
-                                        origin.getOr(PropertyKeys.ORIGIN_MESSAGE_ID, ""))
-                                .build())
+        return returned(message, topic, 0)
+                .with(PropertyKeys.DLQ_ORIGIN_TOPIC, originTopic(message))
+                .with(PropertyKeys.DLQ_ORIGIN_MESSAGE_ID, originId(message))
+                .trimmedFully();
+    }
+
+    /** A copy without the properties of an earlier delay, and with the first topic and id. */
+    private static Copy returned(SourceRecord message, String topic, int queueId) {
+        return Copy.of(message, topic, queueId)
+                .without(PropertyKeys.DELAY, PropertyKeys.REAL_TOPIC, PropertyKeys.REAL_QUEUE_ID)
+                .with(PropertyKeys.RETRY_TOPIC, originTopic(message))
+                .with(PropertyKeys.ORIGIN_MESSAGE_ID, originId(message))
                 .withReconsumeTimes(message.reconsumeTimes() + 1);
     }
 
-    /** The properties without those of an earlier delay, and with the first topic and id. */
-    private static MessageProperties.Builder withOrigin(SourceRecord message) {
-        MessageProperties properties = message.properties();
-        MessageProperties.Builder changed =
-                properties.toBuilder()
-                        .remove(PropertyKeys.DELAY)
-                        .remove(PropertyKeys.REAL_TOPIC)
-                        .remove(PropertyKeys.REAL_QUEUE_ID);
-        // A message that was sent on may still name the origin of its earlier retries.
-        boolean isFirst =
-                !TopicName.isRetry(message.topic()) && !TopicName.isDeadLetter(message.topic());
-        if (isFirst || !properties.has(PropertyKeys.RETRY_TOPIC)) {
-            changed.put(PropertyKeys.RETRY_TOPIC, message.topic());
-        }
-        if (isFirst || !properties.has(PropertyKeys.ORIGIN_MESSAGE_ID)) {
-            changed.put(PropertyKeys.ORIGIN_MESSAGE_ID, message.offsetId());
-        }
-        return changed;
+    /** A message that was sent on may still name the origin of its earlier retries. */
+    private static boolean failsFirst(SourceRecord message) {
+        return !TopicName.isRetry(message.topic()) && !TopicName.isDeadLetter(message.topic());
+    }
+
+    private static String originTopic(SourceRecord message) {
+        String first = message.property(PropertyKeys.RETRY_TOPIC);
+        return first.isEmpty() || failsFirst(message) ? message.topic() : first;
+    }
+
+    private static String originId(SourceRecord message) {
+        String first = message.property(PropertyKeys.ORIGIN_MESSAGE_ID);
+        return first.isEmpty() || failsFirst(message) ? message.offsetId() : first;
     }
 
     private void append(Copy copy, Reply reply, boolean publishNow) {

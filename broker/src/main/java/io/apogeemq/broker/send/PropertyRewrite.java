@@ -1,5 +1,6 @@
 package io.apogeemq.broker.send;
 
+import io.apogeemq.broker.copy.PropertyRoom;
 import io.apogeemq.broker.send.PropertyNames.Treatment;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
@@ -75,13 +76,33 @@ final class PropertyRewrite {
      * @throws IllegalMessage if the message must not be stored
      */
     void rewrite(byte[] text, int offset, int textLength) {
+        collect(text, offset, textLength, MessageProperties.MAX_BYTES);
+        if (length > MessageProperties.MAX_BYTES) {
+            throw IllegalMessage.propertiesTooLong(length);
+        }
+    }
+
+    /**
+     * As {@link #rewrite}, for a message that its consumer gives up. The client has added to
+     * properties that may have been full, and a refusal would block the queue.
+     */
+    void rewriteDeadLetter(byte[] text, int offset, int textLength) {
+        collect(text, offset, textLength, 2 * MessageProperties.MAX_BYTES);
+        byte[] kept = PropertyRoom.trimmedFully(Arrays.copyOf(out, length));
+        length = kept.length;
+        System.arraycopy(kept, 0, out, 0, length);
+        uniqueKeyOffset =
+                PropertyScanner.position(PropertyScanner.find(out, 0, length, UNIQUE_KEY_NAME));
+    }
+
+    private void collect(byte[] text, int offset, int textLength, int maxTextBytes) {
         length = 0;
         uniqueKeyLength = 0;
         waits = true;
         delayLevel = 0;
         isTransactional = false;
         timer = Treatment.KEEP;
-        if (textLength > MessageProperties.MAX_BYTES) {
+        if (textLength > maxTextBytes) {
             throw IllegalMessage.propertiesTooLong(textLength);
         }
         reserve(textLength + 1 + suffix.length);
@@ -104,9 +125,6 @@ final class PropertyRewrite {
         isKeySent = uniqueKeyLength > 0;
         if (!isKeySent) {
             addUniqueKey();
-        }
-        if (length > MessageProperties.MAX_BYTES) {
-            throw IllegalMessage.propertiesTooLong(length);
         }
     }
 

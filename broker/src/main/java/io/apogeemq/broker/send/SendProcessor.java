@@ -154,7 +154,7 @@ public final class SendProcessor implements RequestProcessor {
             }
             int queueId = checks.queueId(topic, header, reply.connection());
             boolean isBatch = header.batch() || request.code() == RequestCode.SEND_BATCH_MESSAGE;
-            PropertyRewrite properties = rewritten(fields, propertiesField);
+            PropertyRewrite properties = rewritten(header.topic(), fields, propertiesField);
             if (isBatch) {
                 storeBatch(header, topic, queueId, properties, request, reply, publishNow);
             } else {
@@ -167,11 +167,14 @@ public final class SendProcessor implements RequestProcessor {
         }
     }
 
-    private PropertyRewrite rewritten(HeaderFields fields, String propertiesField) {
+    private PropertyRewrite rewritten(String topic, HeaderFields fields, String propertiesField) {
         PropertyRewrite properties = scratch.get().properties();
         int index = fields.indexOf(propertiesField);
         if (index < 0) {
             properties.rewrite(NO_PROPERTIES, 0, 0);
+        } else if (TopicName.isDeadLetter(topic)) {
+            properties.rewriteDeadLetter(
+                    fields.bytes(), fields.valueOffset(index), fields.valueLength(index));
         } else {
             properties.rewrite(
                     fields.bytes(), fields.valueOffset(index), fields.valueLength(index));

@@ -58,9 +58,10 @@ final class CheckRequests {
         }
         SourceRecord record = half.record();
         byte[] properties =
-                record.properties()
+                target.get()
                         .with(PropertyKeys.TRANSACTION_CHECK_TIMES, Integer.toString(number))
-                        .encodeToBytes();
+                        .trimmed()
+                        .properties();
         var header =
                 new CheckTransactionStateRequestHeader(
                         TopicName.TRANSACTION_HALF,

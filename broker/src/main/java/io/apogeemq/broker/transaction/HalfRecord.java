@@ -84,10 +84,7 @@ record HalfRecord(SourceRecord record) {
     /** The half message at the end of its topic, with this number of checks. */
     Copy moved(int checks) {
         return Copy.of(record, TopicName.TRANSACTION_HALF, 0)
-                .withProperties(
-                        record.properties()
-                                .with(
-                                        PropertyKeys.TRANSACTION_CHECK_TIMES,
-                                        Integer.toString(checks)));
+                .with(PropertyKeys.TRANSACTION_CHECK_TIMES, Integer.toString(checks))
+                .trimmed();
     }
 }
