@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>The first decision counts. The same one again succeeds without effect, another one is refused.
  * How a transaction ended before the last start is looked up with the index of keys; without one,
  * either decision succeeds then. A commit is answered when its message is as safe as one that was
- * sent.
+ * sent, or when that takes too long.
  *
  * <p>Threads: the io thread; if the disk may have to be read, the cold-read executor.
  */
@@ -174,6 +174,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
                 throw new RequestRefused(ResponseCode.TOPIC_NOT_EXIST, receipt.detail());
             }
             if (!receipt.isStored()) {
+                halves.forgetChecks(header.tranStateTableOffset());
                 throw new RequestRefused(ResponseCode.SERVICE_NOT_AVAILABLE, receipt.detail());
             }
             stats.sent(copy.topic(), 1, receipt.recordBytes());

@@ -223,6 +223,13 @@ final class HalfMessages implements OpenTransactions {
         }
     }
 
+    /** The producer has answered, so the questions so far are no reason to give up. */
+    synchronized void forgetChecks(long queueOffset) {
+        if (isOpen(queueOffset)) {
+            ring[slot(queueOffset)] -= (short) checks(queueOffset);
+        }
+    }
+
     synchronized boolean isOpen(long queueOffset) {
         return queueOffset >= first && queueOffset < end && ring[slot(queueOffset)] > 0;
     }

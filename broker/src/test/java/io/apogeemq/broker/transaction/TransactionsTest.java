@@ -22,6 +22,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.RefusingFiles;
 import io.apogeemq.store.append.SourceOffset;
 import io.apogeemq.store.dispatch.ArrivalListener;
 import io.apogeemq.store.replica.NextOffset;
@@ -40,6 +41,35 @@ class TransactionsTest {
     private static final String[] FAST = {"transactionTimeOut=0", "transactionCheckInterval=100"};
 
     @TempDir Path directory;
+
+    @Test
+    void keepsAskingAProducerWhoseCommitsAFullDiskRefuses(@TempDir Path own) throws Exception {
+        RefusingFiles disk = new RefusingFiles();
+        try (BrokerFixture full =
+                        new BrokerFixture(
+                                disk,
+                                own,
+                                "transactionTimeOut=0",
+                                "transactionCheckInterval=100",
+                                "transactionCheckMax=3");
+                TestProducer asked = new TestProducer(full, "PG")) {
+            byte[] large = new byte[BrokerFixture.MAX_MESSAGE_BYTES];
+            full.createTopic("Orders", 1, 6);
+            full.send("Orders", 0, "TRAN_MSG\1true\2PGROUP\1PG", large);
+            disk.fillDisk();
+            await().pollInterval(Duration.ofMillis(1))
+                    .atMost(Duration.ofSeconds(60))
+                    .until(() -> full.send("Orders", 0, "", large).code() != ResponseCode.SUCCESS);
+            asked.connect();
+
+            for (int i = 0; i < 4; i++) {
+                assertEquals(
+                        ResponseCode.SERVICE_NOT_AVAILABLE,
+                        asked.answer(asked.awaitQuestion(), COMMIT).code());
+            }
+            disk.heal();
+        }
+    }
 
     @Test
     void deliversAMessageWhenItIsCommitted() {
