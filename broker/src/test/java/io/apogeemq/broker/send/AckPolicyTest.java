@@ -3,20 +3,17 @@ package io.apogeemq.broker.send;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.broker.CodeReply;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.OffsetWatermark;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.remoting.transport.Connection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
@@ -50,28 +47,7 @@ class AckPolicyTest {
     }
 
     private Reply reply() {
-        return new Reply() {
-            @Override
-            public void send(RemotingCommand response) {
-                answers.add(response.code());
-            }
-
-            @Override
-            public boolean handOver(
-                    RemotingCommand request, Executor executor, RequestProcessor next) {
-                throw new AssertionError("nobody hands the request over");
-            }
-
-            @Override
-            public boolean isWanted() {
-                return true;
-            }
-
-            @Override
-            public Connection connection() {
-                throw new AssertionError("nobody asks for the connection");
-            }
-        };
+        return new CodeReply(answers::add);
     }
 
     @Test
