@@ -96,7 +96,9 @@ final class RegistryWriter implements CheckpointThread.QueueLengths {
             withoutFiles.forEach(q -> numbers.put(new QueueKey(q.topic(), q.queueId()), q));
             boolean hasNew = false;
             for (NextOffset next : offsets) {
-                commitLog.raiseNextQueueOffset(next.topic(), next.queueId(), next.offset());
+                commitLog
+                        .numbering()
+                        .raiseNextQueueOffset(next.topic(), next.queueId(), next.offset());
                 QueueKey key = new QueueKey(next.topic(), next.queueId());
                 Queue known = numbers.get(key);
                 boolean isHigher = known == null || known.nextOffset() < next.offset();
@@ -120,9 +122,12 @@ final class RegistryWriter implements CheckpointThread.QueueLengths {
         try {
             List<Queue> numbers = new ArrayList<>();
             for (String deleted : deletedTopics.snapshot().keySet()) {
-                commitLog.forEachQueue(
-                        deleted,
-                        (topic, queueId, next) -> numbers.add(Queue.without(topic, queueId, next)));
+                commitLog
+                        .numbering()
+                        .forEachQueue(
+                                deleted,
+                                (topic, queueId, next) ->
+                                        numbers.add(Queue.without(topic, queueId, next)));
             }
             for (Queue known : withoutFiles) {
                 if (!deletedTopics.wasDeleted(known.topic()) && !topics.contains(known.topic())) {
@@ -145,8 +150,11 @@ final class RegistryWriter implements CheckpointThread.QueueLengths {
         lock.lock();
         try {
             List<Queue> numbers = new ArrayList<>();
-            commitLog.forEachQueue(
-                    (topic, queueId, next) -> numbers.add(Queue.without(topic, queueId, next)));
+            commitLog
+                    .numbering()
+                    .forEachQueue(
+                            (topic, queueId, next) ->
+                                    numbers.add(Queue.without(topic, queueId, next)));
             List<Queue> all = new ArrayList<>();
             for (Queue queue : numbers) {
                 Optional<ConsumeQueue> found = queues.find(queue.topic(), queue.queueId());

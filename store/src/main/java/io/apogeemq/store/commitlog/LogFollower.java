@@ -82,12 +82,12 @@ public final class LogFollower {
      */
     public long append(ByteBuffer input) throws IOException {
         do {
-            MappedFile file = log.fileFor(length);
+            MappedFile file = log.space().fileFor(length);
             int left = (int) (file.endOffset() - log.writtenOffset());
             if (fillerBytes == 0) {
                 receive(input, left);
-                log.fileFor(length);
-                int taken = log.appendChecked(bytes, () -> check(left));
+                log.space().fileFor(length);
+                int taken = log.end().appendChecked(bytes, () -> check(left));
                 drop(taken);
                 if (damage != null) {
                     DamagedLog found = damage;
@@ -100,8 +100,8 @@ public final class LogFollower {
                 length += more;
             }
             if (fillerBytes > 0 && length == fillerBytes) {
-                log.fileFor(Math.min(length, RecordLayout.BLANK_BYTES));
-                log.closeCurrent();
+                log.space().fileFor(Math.min(length, RecordLayout.BLANK_BYTES));
+                log.end().closeCurrent();
                 length = 0;
                 fillerBytes = 0;
             }
@@ -349,9 +349,9 @@ public final class LogFollower {
         String topic = topics.of(scanner.topicArray(), scanner.topicBytes());
         lightQueues.found = false;
         keys.read(topic, scanner.propertiesArray(), 0, scanner.propertiesBytes(), lightQueues);
-        log.received(scanner, topic);
+        log.numbering().received(scanner, topic);
         if (lightQueues.found) {
-            log.receivedInLightQueues(scanner);
+            log.numbering().receivedInLightQueues(scanner);
         }
         boolean isPlain =
                 (scanner.sysFlag() & (SysFlag.TRANSACTION_MASK | SysFlag.INNER_BATCH)) == 0;

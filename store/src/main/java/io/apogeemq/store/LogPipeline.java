@@ -1,0 +1,166 @@
+package io.apogeemq.store;
+
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Loops;
+import io.apogeemq.common.concurrent.OffsetWatermark;
+import io.apogeemq.store.append.AppendOutcome;
+import io.apogeemq.store.append.AppendReceipt;
+import io.apogeemq.store.append.AppendRequest;
+import io.apogeemq.store.append.BatchAppendRequest;
+import io.apogeemq.store.append.BatchOutcome;
+import io.apogeemq.store.append.WriteGate;
+import io.apogeemq.store.commitlog.CommitLog;
+import io.apogeemq.store.dispatch.ArrivalListener;
+import io.apogeemq.store.dispatch.DispatchThread;
+import io.apogeemq.store.flush.FlushThread;
+import io.apogeemq.store.read.Visibility;
+import io.apogeemq.store.recovery.StoreOpener;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Takes staged records through their steps: written, flushed, confirmed, dispatched.
+ *
+ * <p>Threads: any thread publishes and confirms; has the threads {@code flush} and {@code dispatch}.
+ */
+final class LogPipeline {
+    final OffsetWatermark flushed;
+    final OffsetWatermark dispatched;
+    final Visibility visibility;
+    final FlushThread flushThread;
+    final DispatchThread dispatchThread;
+
+    private final CommitLog commitLog;
+    private final WriteGate gate;
+    private final boolean waitsForDisk;
+    private final Runnable onWritten;
+
+    /** @param onWritten called when the log may have grown */
+    LogPipeline(
+            StoreConfig config,
+            StoreOpener.Opened opened,
+            CommitLog commitLog,
+            WriteGate gate,
+            ArrivalListener listener,
+            Runnable onWritten,
+            Clock clock,
+            Loops loops) {
+        this.commitLog = commitLog;
+        this.gate = gate;
+        this.waitsForDisk = config.flush().isSync();
+        this.onWritten = onWritten;
+        this.flushed = new OffsetWatermark("flushed", opened.end());
+        this.dispatched = new OffsetWatermark("dispatched", opened.end());
+        this.visibility = new Visibility(commitLog, flushed, waitsForDisk);
+        this.dispatchThread =
+                new DispatchThread(
+                        commitLog,
+                        opened.dispatcher(),
+                        opened.index(),
+                        visibility::confirmedOffset,
+                        visibility::persistedOffset,
+                        dispatched,
+                        listener,
+                        gate,
+                        loops);
+        this.flushThread =
+                new FlushThread(
+                        commitLog,
+                        config.flush(),
+                        flushed,
+                        gate,
+                        new FlushProgress(),
+                        clock,
+                        loops);
+    }
+
+    /** Confirms what was flushed. */
+    private final class FlushProgress implements FlushThread.Listener {
+        @Override
+        public void flushed() {
+            confirm();
+        }
+
+        @Override
+        public void failed(IOException cause) {
+            if (waitsForDisk) {
+                visibility.confirmed().fail(cause);
+            }
+        }
+    }
+
+    AppendOutcome append(AppendRequest request) {
+        AppendReceipt receipt = new AppendReceipt();
+        append(request, receipt);
+        return receipt.toOutcome();
+    }
+
+    void append(AppendRequest request, AppendReceipt receipt) {
+        commitLog.appends().stage(request, receipt);
+        if (!isPublished()) {
+            receipt.refused(notWritten().reason(), notWritten().detail());
+        }
+    }
+
+    BatchOutcome appendBatch(BatchAppendRequest request) {
+        BatchOutcome outcome = commitLog.appends().stageBatch(request);
+        return isPublished()
+                ? outcome
+                : new BatchOutcome.Refused(notWritten().reason(), notWritten().detail());
+    }
+
+    void publish() {
+        if (!isPublished()) {
+            throw new StoreException(
+                    "messages were not written and must not be acknowledged: "
+                            + notWritten().detail());
+        }
+    }
+
+    /** The reason of a failed write, which has closed the gate for good. */
+    private WriteGate.Closed notWritten() {
+        return gate.closed().orElseThrow();
+    }
+
+    private boolean isPublished() {
+        boolean isWritten = commitLog.appends().publish();
+        written();
+        return isWritten;
+    }
+
+    /** The log may have grown. Hot. */
+    void written() {
+        if (!waitsForDisk) {
+            confirm();
+        } else if (commitLog.writtenOffset() > flushed.value()) {
+            flushThread.wake(); // confirms when the bytes are on disk
+        }
+        onWritten.run();
+    }
+
+    void confirm() {
+        visibility.update();
+        if (visibility.confirmedOffset() > dispatched.value()) {
+            dispatchThread.wake();
+        }
+    }
+
+    CompletableFuture<Void> flush() {
+        CompletableFuture<Void> done = flushed.reach(commitLog.writtenOffset());
+        flushThread.hurry();
+        return done;
+    }
+
+    LogOffsets offsets() {
+        return new LogOffsets(
+                commitLog.minOffset(),
+                commitLog.writtenOffset(),
+                flushed.value(),
+                dispatched.value());
+    }
+
+    /** End of the log that is flushed and in the queues. */
+    long safeBelow() {
+        return Math.min(flushed.value(), dispatched.value());
+    }
+}

@@ -1,0 +1,77 @@
+package io.apogeemq.store;
+
+import io.apogeemq.store.file.MappedSlice;
+import io.apogeemq.store.query.KeyQuery;
+import io.apogeemq.store.query.QueryResult;
+import io.apogeemq.store.read.ReadRequest;
+import io.apogeemq.store.read.ReadResult;
+import io.apogeemq.store.read.TimeBoundary;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+
+/** The part of the store that finds messages and the bounds of queues. Safe for any thread. */
+public interface MessageReads {
+
+    /** Messages of a queue from an offset on. Hot. */
+    ReadResult read(ReadRequest request);
+
+    /**
+     * Passes all messages of a queue from an offset on to {@code use}, in order. What is damaged is
+     * left out. Each slice is valid until that returns.
+     */
+    void readToEnd(String topic, int queueId, long queueOffset, Consumer<MappedSlice> use);
+
+    /**
+     * The record at an offset, verified; empty if there is none, or it is damaged or not stable.
+     */
+    Optional<MappedSlice> record(long physicalOffset);
+
+    /** Finds messages by key; empty if this store has no index. */
+    Optional<QueryResult> query(KeyQuery wanted);
+
+    /** Start offset of the queue; 0 if there is no such queue. */
+    long minOffset(String topic, int queueId);
+
+    /**
+     * Queue offset of the topic's first message in this queue. It is 0, except in a topic that was deleted
+     * and created again, as long as the log reaches back to the deletion.
+     */
+    long firstOffset(String topic, int queueId);
+
+    /** End offset of the queue as consumers see it; 0 if there is no such queue. */
+    long maxOffset(String topic, int queueId);
+
+    /** Queue offset of the next appended message; may be ahead of {@link #maxOffset}. */
+    long nextOffset(String topic, int queueId);
+
+    /** Number of queues of each topic: its largest queue id plus one. O(number of queues). */
+    SortedMap<String, Integer> queueCounts();
+
+    /** Whether the queue has, or had, visible messages. */
+    boolean hasQueue(String topic, int queueId);
+
+    /**
+     * Finds an offset by store time, within [minOffset, maxOffset]; {@link MessageStore#NONE} if there is no
+     * such queue.
+     */
+    long offsetByTime(String topic, int queueId, long timestamp, TimeBoundary boundary);
+
+    /** Store time of one message, {@link MessageStore#NONE} if there is none. */
+    long storeTimestamp(String topic, int queueId, long queueOffset);
+
+    /**
+     * Physical offset of the first message of a queue from an offset on; 2^63-1 if there is none, or
+     * if the queue begins behind that offset.
+     */
+    long physicalOffset(String topic, int queueId, long queueOffset);
+
+    /** Whether a read at this offset probably blocks on the disk. */
+    boolean isCold(long physicalOffset);
+
+    /** Whether a read probably blocks on the disk; does no I/O. */
+    boolean mayBeCold(ReadRequest request);
+
+    /** Whether queues may have messages that the next master lacks: until a limit covers them. */
+    boolean hasUnconfirmedTail();
+}

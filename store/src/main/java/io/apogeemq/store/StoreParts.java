@@ -1,0 +1,351 @@
+package io.apogeemq.store;
+
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.FailingTasks;
+import io.apogeemq.common.concurrent.Loops;
+import io.apogeemq.store.append.WriteGate;
+import io.apogeemq.store.checkpoint.CheckpointThread;
+import io.apogeemq.store.commitlog.CommitLog;
+import io.apogeemq.store.commitlog.CommitLogConfig;
+import io.apogeemq.store.commitlog.LastRecord;
+import io.apogeemq.store.dispatch.ArrivalListener;
+import io.apogeemq.store.dispatch.DerivedStore;
+import io.apogeemq.store.dispatch.LogReplay;
+import io.apogeemq.store.file.Misplaced;
+import io.apogeemq.store.file.PageCacheId;
+import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.file.StoreLayout;
+import io.apogeemq.store.query.MessageQuery;
+import io.apogeemq.store.read.ColdRead;
+import io.apogeemq.store.read.MessageReader;
+import io.apogeemq.store.recovery.StoreOpener;
+import io.apogeemq.store.replica.ReplicaLog;
+import io.apogeemq.store.retention.DeadLetterRetention;
+import io.apogeemq.store.retention.DiskSpaceGuard;
+import io.apogeemq.store.retention.LogHolds;
+import io.apogeemq.store.retention.ReservedFiles;
+import io.apogeemq.store.retention.RetentionTask;
+import io.apogeemq.store.verify.OpenStore;
+import io.apogeemq.store.verify.Scrub;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The parts of an open store, and the order in which they are built, started and closed.
+ *
+ * <p>Threads: any; owns all threads of the store.
+ */
+final class StoreParts {
+    private static final Logger log = LoggerFactory.getLogger(MessageStore.class);
+
+    final StoreFiles files;
+    final StoreLayout layout;
+    final Clock clock;
+    final StoreOpener.Opened opened;
+    final WriteGate gate;
+    final FailingTasks failingTasks;
+    final CommitLog commitLog;
+    final LogPipeline pipeline;
+    final ReplicaLog replicaLog;
+    final RegistryWriter registryWriter;
+    final CheckpointThread checkpointThread;
+    final MessageReader reader;
+    final QueueReads queueReads;
+    final TopicDeletions deletions;
+    final RetentionTask retention;
+    final Scrub scrub;
+    final Optional<MessageQuery> query;
+    final Supplier<LogReplay> replays;
+
+    private final Closeable lock;
+    private final long newestAtOpen; // store time
+    private final AtomicBoolean started = new AtomicBoolean();
+    private final AtomicBoolean closed = new AtomicBoolean();
+    private volatile Runnable onWritten = () -> {};
+
+    static StoreParts open(
+            StoreConfig config,
+            ArrivalListener listener,
+            Clock clock,
+            StoreFiles files,
+            Loops loops) {
+        StoreLayout layout = new StoreLayout(config.rootDir(), config.commitLogDir());
+        try {
+            files.createDirectories(config.rootDir());
+            Misplaced.makeRoomForFile(files, layout.lockFile());
+            Closeable lock = files.lock(layout.lockFile());
+            boolean done = false;
+            try {
+                WriteGate gate = new WriteGate();
+                DiskSpaceGuard guard = new DiskSpaceGuard(files, layout, gate);
+                StoreFiles reserved = new ReservedFiles(files, guard);
+                StoreOpener.Opened opened = new StoreOpener(config, reserved, layout, clock).open();
+                StoreParts store =
+                        new StoreParts(
+                                config, reserved, lock, opened, listener, clock, loops, gate,
+                                guard);
+                done = true;
+                return store;
+            } finally {
+                if (!done) {
+                    lock.close();
+                }
+            }
+        } catch (IOException e) {
+            throw new StoreException(
+                    "store '" + config.rootDir() + "' can't be opened: " + e.getMessage(), e);
+        }
+    }
+
+    private StoreParts(
+            StoreConfig config,
+            StoreFiles files,
+            Closeable lock,
+            StoreOpener.Opened opened,
+            ArrivalListener listener,
+            Clock clock,
+            Loops threads,
+            WriteGate gate,
+            DiskSpaceGuard guard) {
+        this.failingTasks = new FailingTasks(clock);
+        Loops loops = failingTasks.watching(threads);
+        this.gate = gate;
+        this.files = files;
+        this.layout = new StoreLayout(config.rootDir(), config.commitLogDir());
+        this.clock = clock;
+        this.lock = lock;
+        this.opened = opened;
+        this.newestAtOpen = newestAtOpen(opened);
+        this.commitLog =
+                new CommitLog(
+                        new CommitLogConfig(
+                                files,
+                                config.commitLogDir(),
+                                config.commitLogFileBytes(),
+                                config.maxMessageBytes(),
+                                config.maxMessageBytes() + StoreConfig.MAX_RECORD_OVERHEAD_BYTES,
+                                config.preallocateBytes(),
+                                config.flush().isSync(),
+                                config.appendPropertyCrc()),
+                        opened.segments(),
+                        opened.end(),
+                        newestAtOpen,
+                        opened.queueOffsets(),
+                        gate,
+                        clock,
+                        loops);
+        this.pipeline =
+                new LogPipeline(
+                        config, opened, commitLog, gate, listener, this::grown, clock, loops);
+        this.registryWriter =
+                new RegistryWriter(
+                        opened.registry(),
+                        opened.registered(),
+                        commitLog,
+                        opened.queues(),
+                        opened.deletedTopics());
+        this.checkpointThread =
+                new CheckpointThread(
+                        opened.queues(),
+                        registryWriter,
+                        opened.others(),
+                        opened.checkpoint(),
+                        pipeline.flushed,
+                        pipeline.dispatched,
+                        this::newestStoreTimestamp,
+                        this::storeTimestampAt,
+                        config.checkpointInterval(),
+                        clock,
+                        loops);
+        this.reader =
+                new MessageReader(
+                        commitLog,
+                        opened.queues(),
+                        pipeline.visibility,
+                        new ColdRead(config.hotBytes()),
+                        opened.end(),
+                        opened.checkpoint()::checksumsFrom,
+                        clock);
+        this.queueReads =
+                new QueueReads(commitLog, opened.queues(), opened.deletedTopics(), reader);
+        this.deletions =
+                new TopicDeletions(
+                        commitLog,
+                        opened.queues(),
+                        opened.deletedTopics(),
+                        registryWriter,
+                        pipeline.dispatchThread,
+                        pipeline.dispatched);
+        this.retention =
+                new RetentionTask(
+                        commitLog,
+                        derived(opened),
+                        guard,
+                        this::coveredBelow,
+                        new LogHolds(commitLog::appendedOffset, pipeline::safeBelow, clock),
+                        new DeadLetterRetention(opened.queues(), reader),
+                        deletions::forgetDeletedTopics,
+                        config.retention(),
+                        clock,
+                        ZoneId.systemDefault(),
+                        loops);
+        this.scrub =
+                new Scrub(
+                        new OpenStore(
+                                files,
+                                layout,
+                                config.consumeQueueFileBytes(),
+                                config.index(),
+                                commitLog,
+                                opened.queues(),
+                                opened.deletedTopics(),
+                                pipeline.dispatched::value),
+                        config.delayLevels(),
+                        config.scrub(),
+                        clock,
+                        loops);
+        this.query = opened.index().map(index -> new MessageQuery(index, reader));
+        this.replays =
+                () ->
+                        new LogReplay(
+                                commitLog.files(),
+                                config.delayLevels(),
+                                opened.checkpoint()::checksumsFrom);
+        this.replicaLog = new ReplicaLog(commitLog, gate, pipeline::written);
+        watchTasks();
+    }
+
+    /** Store time of the newest message, 0 if there is none. */
+    private static long newestAtOpen(StoreOpener.Opened opened) {
+        return opened.segments()
+                .find(opened.end() - 1)
+                .map(
+                        file -> {
+                            int end = (int) (opened.end() - file.firstOffset());
+                            return new LastRecord().storeTimestamp(file, end, 0);
+                        })
+                .orElse(0L);
+    }
+
+    private static List<DerivedStore> derived(StoreOpener.Opened opened) {
+        List<DerivedStore> all = new ArrayList<>(opened.others());
+        all.add(opened.queues());
+        return all;
+    }
+
+    private void watchTasks() {
+        failingTasks.watch("preallocate", commitLog::trouble);
+        failingTasks.watch("dispatch", pipeline.dispatchThread::trouble);
+        failingTasks.watch(
+                "checkpoint", () -> String.join(" ", checkpointThread.troubles()).strip());
+        failingTasks.watch("retention", retention::trouble);
+        failingTasks.watch("scrub", scrub::trouble);
+        failingTasks.watch("index", () -> StoreReport.stats(this).index().trouble().orElse(""));
+    }
+
+    /** End of the log that neither recovery nor a thread needs. */
+    private long coveredBelow() {
+        return Math.min(
+                Math.min(opened.checkpoint().coveredBelow(), registryWriter.recordedBelow()),
+                pipeline.safeBelow());
+    }
+
+    private long storeTimestampAt(long physicalOffset) {
+        return reader.storeTimestampAt(physicalOffset, MessageStore.NONE);
+    }
+
+    private long newestStoreTimestamp() {
+        return Math.max(pipeline.dispatchThread.lastStoreTimestamp(), newestAtOpen);
+    }
+
+    private void grown() {
+        retention.onWritten();
+        onWritten.run();
+    }
+
+    void onWritten(Runnable listener) {
+        onWritten = listener;
+    }
+
+    void start() {
+        if (started.compareAndSet(false, true)) {
+            retention.start();
+            commitLog.start();
+            pipeline.dispatchThread.start();
+            pipeline.flushThread.start();
+            checkpointThread.start();
+            scrub.start();
+        }
+    }
+
+    void follow() {
+        try {
+            opened.checkpoint().recordsMayLackChecksums(); // those of RocketMQ have none
+        } catch (IOException e) {
+            throw new StoreException("the checkpoint can't be written: " + e.getMessage(), e);
+        }
+        gate.follow();
+        opened.queues().mayHaveLightQueuesBelow(Long.MAX_VALUE);
+        retention.followMaster(0);
+    }
+
+    void lead() {
+        replicaLog.lead();
+        opened.queues().mayHaveLightQueuesBelow(commitLog.writtenOffset());
+        retention.lead();
+    }
+
+    void close() {
+        if (!closed.compareAndSet(false, true)) {
+            return;
+        }
+        boolean wasSound = gate.isSound();
+        gate.close();
+        replicaLog.restart(); // waits for an append
+        scrub.close();
+        commitLog.stop();
+        pipeline.flushThread.close();
+        pipeline.dispatchThread.close();
+        pipeline.visibility.confirmed().fail(new StoreException("the store is closed"));
+        checkpointThread.close();
+        retention.close();
+        try {
+            boolean complete =
+                    wasSound
+                            && pipeline.flushed.value() == commitLog.writtenOffset()
+                            && pipeline.dispatched.value() == commitLog.writtenOffset();
+            if (complete) {
+                checkpointThread.finish();
+                boolean isInFiles = !opened.queues().hasForceFailed();
+                registryWriter.recordAll(
+                        pipeline.dispatched.value(),
+                        isInFiles ? PageCacheId.of(files, layout).text() : "");
+                opened.abortMarker().remove();
+            }
+            log.info("store closed clean={} logEnd={}", complete, commitLog.writtenOffset());
+        } catch (IOException e) {
+            log.error("store could not be closed cleanly, the next start recovers", e);
+        } finally {
+            commitLog.closeFiles();
+            opened.others().forEach(DerivedStore::close);
+            opened.queues().close();
+            releaseLock();
+        }
+    }
+
+    private void releaseLock() {
+        try {
+            lock.close();
+        } catch (IOException e) {
+            log.warn("store lock could not be released, the end of the process does it", e);
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.apogeemq.store;
+
+import io.apogeemq.common.concurrent.OffsetWatermark;
+import io.apogeemq.store.commitlog.CommitLog;
+import io.apogeemq.store.dispatch.DispatchThread;
+import io.apogeemq.store.queue.ConsumeQueueTable;
+import io.apogeemq.store.queue.DeletedTopics;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the messages of topics, and forgets a deletion when the log has passed it.
+ *
+ * <p>Threads: any thread asks, the dispatch thread does it.
+ */
+final class TopicDeletions {
+    private static final Logger log = LoggerFactory.getLogger(TopicDeletions.class);
+
+    private final CommitLog commitLog;
+    private final ConsumeQueueTable queues;
+    private final DeletedTopics deletedTopics;
+    private final RegistryWriter registryWriter;
+    private final DispatchThread dispatchThread;
+    private final OffsetWatermark dispatched;
+
+    TopicDeletions(
+            CommitLog commitLog,
+            ConsumeQueueTable queues,
+            DeletedTopics deletedTopics,
+            RegistryWriter registryWriter,
+            DispatchThread dispatchThread,
+            OffsetWatermark dispatched) {
+        this.commitLog = commitLog;
+        this.queues = queues;
+        this.deletedTopics = deletedTopics;
+        this.registryWriter = registryWriter;
+        this.dispatchThread = dispatchThread;
+        this.dispatched = dispatched;
+    }
+
+    CompletableFuture<Void> deleteTopic(String topic) {
+        long written = commitLog.writtenOffset();
+        return dispatchThread.run(
+                () -> {
+                    if (!hasMessages(topic)) {
+                        return;
+                    }
+                    delete(topic, Math.max(written, dispatched.value()));
+                });
+    }
+
+    CompletableFuture<Void> deleteTopicBelow(String topic, long physicalOffset) {
+        return dispatchThread.run(
+                () -> {
+                    if (physicalOffset <= commitLog.minOffset()
+                            || deletedTopics.isDeleted(topic, physicalOffset - 1)) {
+                        return;
+                    }
+                    delete(topic, physicalOffset);
+                });
+    }
+
+    /** Whether a topic has queues, or records that are not dispatched yet. */
+    private boolean hasMessages(String topic) {
+        long last = commitLog.numbering().lastRecord(topic);
+        return queues.hasTopic(topic) || (last >= 0 && !deletedTopics.isDeleted(topic, last));
+    }
+
+    private void delete(String topic, long below) {
+        deletedTopics.delete(topic, below);
+        try {
+            registryWriter.recordDeletion();
+            queues.deleteTopicBelow(topic, below);
+        } catch (IOException e) {
+            throw new UncheckedIOException("topic '" + topic + "' can't be deleted", e);
+        }
+        log.info("topic deleted topic={} belowPhysicalOffset={}", topic, below);
+    }
+
+    /** Forgets deleted topics whose last record has expired. */
+    void forgetDeletedTopics() {
+        long logMin = commitLog.minOffset();
+        Map<String, Long> deleted = deletedTopics.snapshot();
+        if (deleted.values().stream().noneMatch(below -> below <= logMin)) {
+            return;
+        }
+        dispatchThread.run(
+                () -> {
+                    Set<String> forgotten = new HashSet<>();
+                    deleted.forEach(
+                            (topic, below) -> {
+                                boolean isOver =
+                                        below <= logMin
+                                                && (queues.hasTopic(topic)
+                                                        || commitLog
+                                                                .numbering()
+                                                                .forgetNumbering(topic));
+                                if (isOver) {
+                                    deletedTopics.forget(topic, below);
+                                    forgotten.add(topic);
+                                }
+                            });
+                    try {
+                        registryWriter.recordForgotten(forgotten);
+                    } catch (IOException e) {
+                        log.warn("deleted topics stay in the list of queues for now", e);
+                    }
+                });
+    }
+}
