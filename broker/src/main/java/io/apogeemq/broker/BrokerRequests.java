@@ -8,6 +8,7 @@ import io.apogeemq.broker.admin.ProgressAdmin;
 import io.apogeemq.broker.admin.RetentionAdmin;
 import io.apogeemq.broker.admin.StatsAdmin;
 import io.apogeemq.broker.admin.StoreAdmin;
+import io.apogeemq.broker.backup.BackupProcessor;
 import io.apogeemq.broker.delay.RecallProcessor;
 import io.apogeemq.broker.delay.TimerAdmin;
 import io.apogeemq.broker.delay.TimerProgress;
@@ -104,6 +105,7 @@ final class BrokerRequests {
             TimerAdmin timers,
             TransactionAdmin transactions,
             RedriveProcessor redrive,
+            BackupProcessor backup,
             MasterTables tables) {}
 
     /**
@@ -131,6 +133,10 @@ final class BrokerRequests {
                     RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST,
                     RequestCode.DELETE_SUBSCRIPTIONGROUP,
                     RequestCode.INVOKE_BROKER_TO_RESET_OFFSET,
+                    RequestCode.BEGIN_BACKUP,
+                    RequestCode.READ_BACKUP_TABLES,
+                    RequestCode.READ_BACKUP_LOG,
+                    RequestCode.MARK_BACKUP_LOG,
                     RequestCode.LIST_TIMERS,
                     RequestCode.LIST_TRANSACTIONS,
                     RequestCode.RESUME_CHECK_HALF_MESSAGE,
@@ -187,6 +193,10 @@ final class BrokerRequests {
                 .on(RequestCode.LIST_TRANSACTIONS, master.transactions::list, admin)
                 .on(RequestCode.RESUME_CHECK_HALF_MESSAGE, master.transactions::resume, admin)
                 .on(RequestCode.REDRIVE_DEAD_LETTERS, master.redrive::redrive, admin)
+                .on(RequestCode.BEGIN_BACKUP, master.backup::begin, admin)
+                .on(RequestCode.READ_BACKUP_TABLES, master.backup::readTables, admin)
+                .on(RequestCode.READ_BACKUP_LOG, master.backup::readLog, admin)
+                .on(RequestCode.MARK_BACKUP_LOG, master.backup::markLog, admin)
                 .on(RequestCode.COPY_TABLES, master.tables::copy, admin)
                 .on(RequestCode.GET_TIMER_CHECK_POINT, master.timers::progress, admin);
         show(table, master.tables, admin);

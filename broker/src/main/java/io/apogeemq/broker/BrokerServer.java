@@ -1,5 +1,6 @@
 package io.apogeemq.broker;
 
+import io.apogeemq.broker.backup.RestoreMarker;
 import io.apogeemq.broker.config.BrokerConfigKeys.BrokerRole;
 import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.config.RetentionKeys;
@@ -91,6 +92,7 @@ public final class BrokerServer implements AutoCloseable {
 
     /** A broker on another machine or file system, such as a simulated one. */
     public BrokerServer(BrokerConfig configured, Machine machine, StoreFiles files) {
+        RestoreMarker.requireAbsent(files, configured.store().rootDir());
         this.machine = machine;
         boolean anyPort = configured.identity().port() == 0;
         this.freePorts = anyPort ? FreePorts.reserve(configured.bindAddress()) : null;

@@ -1,5 +1,6 @@
 package io.apogeemq.broker;
 
+import io.apogeemq.broker.backup.BackupProcessor;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.delay.RecallProcessor;
 import io.apogeemq.broker.delay.TimerAdmin;
@@ -8,6 +9,7 @@ import io.apogeemq.broker.group.LockKeeper;
 import io.apogeemq.broker.group.RetryRules;
 import io.apogeemq.broker.lock.LockJournal;
 import io.apogeemq.broker.redrive.RedriveProcessor;
+import io.apogeemq.broker.replication.MasterTables;
 import io.apogeemq.broker.replication.Replication;
 import io.apogeemq.broker.retry.SendBackProcessor;
 import io.apogeemq.broker.send.AckPolicy;
@@ -93,6 +95,8 @@ final class MasterParts implements AutoCloseable {
                             send.change(changed.send());
                             ackPolicy.change(changed.send());
                         });
+        MasterTables copied =
+                tables.forReplicas(store, deliveries::progress, deliveries.timers()::delivered);
         return new BrokerRequests.MasterProcessors(
                 send,
                 new SendBackProcessor(
@@ -124,7 +128,8 @@ final class MasterParts implements AutoCloseable {
                 deliveries.transactions().admin(),
                 new RedriveProcessor(
                         deliveries.redrives(), store, ackPolicy.withinClientPatience()),
-                tables.forReplicas(store, deliveries::progress, deliveries.timers()::delivered));
+                new BackupProcessor(store, copied::all),
+                copied);
     }
 
     LockKeeper lockKeeper() {

@@ -62,6 +62,16 @@ public final class MasterTables {
     /** Handles COPY_TABLES. */
     public void copy(RemotingCommand request, Reply reply) {
         TableVersions known = TableVersions.fromJson(request.bodyBytes());
+        answer(reply, changedSince(known, false));
+    }
+
+    /** All tables, with the next offset of every queue: for a backup. */
+    public ReplicaTables all() {
+        DataVersion none = DataVersion.NONE;
+        return changedSince(new TableVersions(true, none, none, none, none), true);
+    }
+
+    private ReplicaTables changedSince(TableVersions known, boolean ofAllQueues) {
         offsetFile.writeIfChanged(); // gives the changes a version
         // The log end is read last: whatever the tables count lies below it.
         var changedTopics = changed(topics.table(), t -> t.dataVersion(), known.topics());
@@ -72,27 +82,27 @@ public final class MasterTables {
                 changed(delayOffsets.get(), t -> t.dataVersion(), known.delayOffsets());
         ReplicaTables.Timers delivered = timers.get();
         var deleted = store.deletedTopics();
-        Map<String, SortedMap<Integer, Long>> next = known.isFirst() ? nextOffsets() : Map.of();
-        answer(
-                reply,
-                new ReplicaTables(
-                        store.offsets().max(),
-                        store.offsets().min(),
-                        deleted,
-                        next,
-                        changedTopics,
-                        changedGroups,
-                        changedOffsets,
-                        changedDelays,
-                        delivered));
+        Map<String, SortedMap<Integer, Long>> next =
+                known.isFirst() ? nextOffsets(ofAllQueues) : Map.of();
+        return new ReplicaTables(
+                store.offsets().max(),
+                store.offsets().min(),
+                deleted,
+                next,
+                changedTopics,
+                changedGroups,
+                changedOffsets,
+                changedDelays,
+                delivered);
     }
 
-    /** Of queues without messages: a replica can't learn them from the log. */
-    private Map<String, SortedMap<Integer, Long>> nextOffsets() {
+    /** A replica needs those of queues without messages: it can't learn them from the log. */
+    private Map<String, SortedMap<Integer, Long>> nextOffsets(boolean ofAllQueues) {
         Map<String, SortedMap<Integer, Long>> byTopic = new HashMap<>();
         store.forEachNextOffset(
                 (topic, queueId, next) -> {
-                    if (store.minOffset(topic, queueId) == store.maxOffset(topic, queueId)) {
+                    if (ofAllQueues
+                            || store.minOffset(topic, queueId) == store.maxOffset(topic, queueId)) {
                         byTopic.computeIfAbsent(topic, name -> new TreeMap<>()).put(queueId, next);
                     }
                 });

@@ -533,6 +533,18 @@ public final class RequestCode {
     /** Controller to controller: a call of the Raft protocol. */
     public static final int RAFT_MESSAGE = 30_012;
 
+    /** Admin tool to master: fix the tables and the end of the log for a backup. */
+    public static final int BEGIN_BACKUP = 30_030;
+
+    /** Admin tool to master: a part of the tables of a backup. */
+    public static final int READ_BACKUP_TABLES = 30_031;
+
+    /** Admin tool to master: a part of the log of a backup. */
+    public static final int READ_BACKUP_LOG = 30_032;
+
+    /** Admin tool to master: end and checksum of the last record before an offset. */
+    public static final int MARK_BACKUP_LOG = 30_033;
+
     private static final Map<Integer, String> NAMES = CodeNames.of(RequestCode.class);
 
     private RequestCode() {}

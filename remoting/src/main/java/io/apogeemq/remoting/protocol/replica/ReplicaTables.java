@@ -73,7 +73,10 @@ public record ReplicaTables(
     }
 
     public static ReplicaTables fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
+        return read(WireJson.object(body));
+    }
+
+    public static ReplicaTables read(JsonObject in) {
         return new ReplicaTables(
                 in.requireLong("logEnd"),
                 in.requireLong("logStart"),

@@ -1,0 +1,32 @@
+package io.apogeemq.remoting.protocol.backup;
+
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.HeaderFields;
+import io.apogeemq.remoting.command.HeaderWriter;
+import java.util.zip.CRC32;
+
+/**
+ * Header of the replies to a {@link BackupRangeRequestHeader}. It describes the body, which is the first part of the range. For MARK_BACKUP_LOG it describes the last record up to the end of the range, and is all zeros if there is none.
+ *
+ * @param to where these bytes end
+ * @param crc32 of these bytes
+ */
+public record BackupRangeResponseHeader(long to, int crc32) implements CommandHeader {
+
+    /** For a body that begins at an offset. */
+    public static BackupRangeResponseHeader of(long from, byte[] body) {
+        CRC32 crc = new CRC32();
+        crc.update(body);
+        return new BackupRangeResponseHeader(from + body.length, (int) crc.getValue());
+    }
+
+    public static BackupRangeResponseHeader read(HeaderFields in) {
+        return new BackupRangeResponseHeader(in.requireLong("to"), in.requireInt("crc32"));
+    }
+
+    @Override
+    public void write(HeaderWriter out) {
+        out.put("to", to);
+        out.put("crc32", crc32);
+    }
+}
