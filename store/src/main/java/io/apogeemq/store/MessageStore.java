@@ -269,7 +269,7 @@ public final class MessageStore
 
     @Override
     public ReadResult read(ReadRequest request) {
-        return parts.reader.read(request);
+        return parts.queueReads.read(request);
     }
 
     @Override

@@ -43,8 +43,34 @@ final class QueueReads {
         this.reader = reader;
     }
 
+    /** Hot. */
+    ReadResult read(ReadRequest request) {
+        ReadResult result = reader.read(request);
+        boolean hasNoEntries =
+                result instanceof ReadResult.NoSuchQueue
+                        || (result instanceof ReadResult.OutOfRange range
+                                && range.maxOffset() == 0);
+        long end = hasNoEntries ? endWithoutEntries(request.topic(), request.queueId()) : 0;
+        if (end == 0) {
+            return result;
+        }
+        return request.queueOffset() == end
+                ? new ReadResult.NothingYet(end, end)
+                : new ReadResult.OutOfRange(end, end);
+    }
+
+    private Optional<ConsumeQueue> withEntries(String topic, int queueId) {
+        return queues.find(topic, queueId).filter(queue -> queue.maxOffset() > 0);
+    }
+
+    /** Above 0 if the messages expired before this store had them. A deleted topic looks new. */
+    private long endWithoutEntries(String topic, int queueId) {
+        return deletedTopics.wasDeleted(topic) ? 0 : commitLog.numbering().raisedTo(topic, queueId);
+    }
+
     long minOffset(String topic, int queueId) {
-        return queues.find(topic, queueId).map(ConsumeQueue::firstReadable).orElse(0L);
+        Optional<ConsumeQueue> queue = withEntries(topic, queueId);
+        return queue.isPresent() ? queue.get().firstReadable() : endWithoutEntries(topic, queueId);
     }
 
     long firstOffset(String topic, int queueId) {
@@ -54,7 +80,8 @@ final class QueueReads {
     }
 
     long maxOffset(String topic, int queueId) {
-        return queues.find(topic, queueId).map(ConsumeQueue::maxOffset).orElse(0L);
+        Optional<ConsumeQueue> queue = withEntries(topic, queueId);
+        return queue.isPresent() ? queue.get().maxOffset() : endWithoutEntries(topic, queueId);
     }
 
     SortedMap<String, Integer> queueCounts() {
@@ -64,12 +91,16 @@ final class QueueReads {
     }
 
     long offsetByTime(String topic, int queueId, long timestamp, TimeBoundary boundary) {
-        Optional<ConsumeQueue> queue = queues.find(topic, queueId);
-        return queue.isEmpty() ? NONE : reader.offsetByTime(queue.get(), timestamp, boundary);
+        Optional<ConsumeQueue> queue = withEntries(topic, queueId);
+        if (queue.isPresent()) {
+            return reader.offsetByTime(queue.get(), timestamp, boundary);
+        }
+        long end = endWithoutEntries(topic, queueId);
+        return end > 0 ? end : NONE;
     }
 
     long storeTimestamp(String topic, int queueId, long queueOffset) {
-        Optional<ConsumeQueue> queue = queues.find(topic, queueId);
+        Optional<ConsumeQueue> queue = withEntries(topic, queueId);
         return queue.isEmpty() ? NONE : reader.storeTimestamp(queue.get(), queueOffset, NONE);
     }
 

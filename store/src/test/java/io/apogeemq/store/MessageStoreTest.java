@@ -32,6 +32,8 @@ import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import io.apogeemq.store.read.TimeBoundary;
+import io.apogeemq.store.replica.NextOffset;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -45,6 +47,25 @@ import org.junit.jupiter.api.io.TempDir;
 class MessageStoreTest {
 
     @TempDir Path root;
+
+    @Test
+    void aQueueWithoutEntriesEndsWhereItGoesOn() throws IOException {
+        try (MessageStore store = StoreFixture.open(StoreFixture.config(root))) {
+            store.raiseNextOffsets(List.of(new NextOffset("t", 0, 70)));
+            assertEquals(70, store.maxOffset("t", 0));
+        }
+
+        try (MessageStore store = StoreFixture.open(StoreFixture.config(root))) {
+            store.confirmUpTo(0);
+            assertEquals(70, append(store, "t", 0, "not confirmed").queueOffset());
+
+            assertEquals(70, store.minOffset("t", 0));
+            assertEquals(70, store.maxOffset("t", 0));
+            assertEquals(70, store.offsetByTime("t", 0, 0, TimeBoundary.LOWER));
+            assertEquals(new ReadResult.NothingYet(70, 70), read(store, "t", 0, 70, 1));
+            assertEquals(new ReadResult.OutOfRange(70, 70), read(store, "t", 0, 0, 1));
+        }
+    }
 
     @Test
     void givesBackWhatWasAppendedInQueueOrder() {

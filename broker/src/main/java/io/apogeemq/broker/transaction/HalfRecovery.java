@@ -50,12 +50,6 @@ final class HalfRecovery {
      */
     void run(long recordedBelow) {
         long end = store.maxOffset(TopicName.TRANSACTION_HALF, 0);
-        if (end == 0) {
-            // A queue without entries may go on behind messages that have expired.
-            long next = store.nextOffset(TopicName.TRANSACTION_HALF, 0);
-            halves.load(next, next);
-            return;
-        }
         long from = saved(TopicName.TRANSACTION_HALF, end);
         if (end - from > MOST_HALVES) {
             log.error(

@@ -31,6 +31,11 @@ public final class QueueNumbering {
         }
     }
 
+    /** Where a queue that has no entries goes on, not counting what was appended since. No lock. */
+    public long raisedTo(String topic, int queueId) {
+        return queueOffsets.raisedTo(topic, queueId);
+    }
+
     /** Raises the next queue offset of a queue. */
     public void raiseNextQueueOffset(String topic, int queueId, long next) {
         end.lock();

@@ -59,8 +59,18 @@ public final class QueueOffsets {
     public void raise(String topic, int queueId, long next) {
         if (queueId >= 0 && queueId <= AppendRequest.MAX_QUEUE_ID) {
             OfTopic of = topic(topic);
-            of.set(queueId, Math.max(next, of.next(queueId)));
+            if (next > of.next(queueId)) {
+                of.set(queueId, next);
+                of.raised(queueId, next);
+            }
         }
+    }
+
+    /** The last offset that a queue was raised to; appends don't change it. Needs no lock. */
+    long raisedTo(String topic, int queueId) {
+        OfTopic known = topics.get(topic);
+        long[] raised = known == null ? OfTopic.NONE_RAISED : known.raised;
+        return queueId >= 0 && queueId < raised.length ? raised[queueId] : 0;
     }
 
     /** Receives every queue whose next offset is above 0. */
@@ -87,7 +97,10 @@ public final class QueueOffsets {
      * One topic: its encoded name, and the next offset of each queue. Guarded by the append lock.
      */
     static final class OfTopic {
+        private static final long[] NONE_RAISED = {};
+
         private final byte[] utf8;
+        private volatile long[] raised = NONE_RAISED; // any thread reads
         private long[] next = new long[8];
         private long lastRecord = -1; // physical offset; -1: none since the log was opened
         private boolean isForgotten;
@@ -110,6 +123,12 @@ public final class QueueOffsets {
                 next = Arrays.copyOf(next, Math.max(queueId + 1, next.length * 2));
             }
             next[queueId] = offset;
+        }
+
+        void raised(int queueId, long offset) {
+            long[] all = queueId < raised.length ? raised : Arrays.copyOf(raised, next.length);
+            all[queueId] = offset;
+            raised = all;
         }
 
         /** Records the latest queue offset and record. */
