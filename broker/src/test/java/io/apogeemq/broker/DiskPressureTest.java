@@ -26,6 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Waiting messages and dead letters on a disk that the log fills again and again. */
 class DiskPressureTest {
@@ -100,6 +102,21 @@ class DiskPressureTest {
         assertEquals(
                 List.of("level", "near", "far"),
                 broker.pull("Orders", 0, 0).messages().stream().map(MessageExt::msgId).toList());
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @ValueSource(strings = {"TIMER_DELAY_SEC\0017000\2", "DELAY\00118\2"})
+    void carriesAMessageWithTheMostPropertiesThatAreAccepted(String delay) {
+        int length = 32_700;
+        while (broker.send("Orders", 0, delay + "p\1" + "v".repeat(length) + "\2").code() != 0) {
+            length--;
+        }
+
+        replaceWholeLog();
+
+        broker.restartAfter(Duration.ofHours(3));
+        MessageExt arrived = broker.pullStored("Orders", 0, 0).messages().get(0);
+        assertEquals(length, arrived.properties().getOr("p", "").length());
     }
 
     @Test

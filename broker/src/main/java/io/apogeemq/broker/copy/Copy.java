@@ -52,10 +52,6 @@ public record Copy(
         }
     }
 
-    public Copy withProperties(MessageProperties changed) {
-        return new Copy(source, topic, queueId, sysFlag, reconsumeTimes, changed.encodeToBytes());
-    }
-
     /** Without the properties of these names. */
     public Copy without(String... names) {
         byte[] kept = properties;

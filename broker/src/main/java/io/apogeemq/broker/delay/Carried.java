@@ -15,7 +15,7 @@ import java.util.Optional;
  * counts. So it does not matter which of them a crash or a slave has kept.
  *
  * <pre>
- * value of {@link PropertyKeys#TIMER_CARRIED}: origin, a space, wheelMillis
+ * value of {@link PropertyKeys#TIMER_CARRIED}: origin; then a space and wheelMillis, unless that is the due time
  * </pre>
  *
  * @param origin physical offset of the original
@@ -25,15 +25,14 @@ record Carried(long origin, long wheelMillis) {
 
     static Optional<Carried> of(SourceRecord record) {
         String mark = record.isCopy() ? record.property(PropertyKeys.TIMER_CARRIED) : "";
-        int space = mark.indexOf(' ');
-        if (space < 0) {
+        if (mark.isEmpty()) {
             return Optional.empty();
         }
         try {
-            return Optional.of(
-                    new Carried(
-                            Long.parseLong(mark.substring(0, space)),
-                            Long.parseLong(mark.substring(space + 1))));
+            String[] parts = mark.split(" ", 2);
+            long wheelMillis =
+                    parts.length > 1 ? Long.parseLong(parts[1]) : Timers.dueMillis(record);
+            return Optional.of(new Carried(Long.parseLong(parts[0]), wheelMillis));
         } catch (NumberFormatException e) {
             return Optional.empty();
         }
@@ -41,14 +40,11 @@ record Carried(long origin, long wheelMillis) {
 
     /** The copy that takes the place of a waiting message. */
     static Copy copyOf(SourceRecord message, long dueMillis, long wheelMillis) {
+        String mark = originOf(message) + (wheelMillis == dueMillis ? "" : " " + wheelMillis);
         return Copy.of(message, TopicName.TIMER_WHEEL, 0)
-                .withProperties(
-                        message.properties().toBuilder()
-                                .put(PropertyKeys.TIMER_OUT_MS, Long.toString(dueMillis))
-                                .put(
-                                        PropertyKeys.TIMER_CARRIED,
-                                        originOf(message) + " " + wheelMillis)
-                                .build());
+                .with(PropertyKeys.TIMER_OUT_MS, Long.toString(dueMillis))
+                .with(PropertyKeys.TIMER_CARRIED, mark)
+                .trimmed();
     }
 
     /** Any other copy of a waiting message: the mark must not reach a retry. */

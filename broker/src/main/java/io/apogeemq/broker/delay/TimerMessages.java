@@ -243,19 +243,18 @@ final class TimerMessages {
     }
 
     private static Copy rolled(SourceRecord message) {
-        MessageProperties properties = message.properties();
+
         int times = 0;
         try {
-            times = Integer.parseInt(properties.getOr(PropertyKeys.TIMER_ROLL_TIMES, "0"));
+            times =
+                    Integer.parseInt(
+                            message.properties().getOr(PropertyKeys.TIMER_ROLL_TIMES, "0"));
         } catch (NumberFormatException e) {
             // only a count for operators
         }
         return Copy.of(message, TopicName.TIMER_WHEEL, 0)
-                .withProperties(
-                        properties.toBuilder()
-                                .remove(PropertyKeys.TIMER_CARRIED)
-                                .put(PropertyKeys.TIMER_ROLL_TIMES, Integer.toString(times + 1))
-                                .build());
+                .without(PropertyKeys.TIMER_CARRIED)
+                .with(PropertyKeys.TIMER_ROLL_TIMES, Integer.toString(times + 1));
     }
 
     /**
