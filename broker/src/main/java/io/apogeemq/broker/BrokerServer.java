@@ -138,7 +138,7 @@ public final class BrokerServer implements AutoCloseable {
         term =
                 new BrokerTerm(
                         inRole,
-                        store.get(),
+                        store,
                         next.leadership(),
                         elected.map(Elected::election),
                         new Changes(),
@@ -171,7 +171,7 @@ public final class BrokerServer implements AutoCloseable {
         }
         if (term != null) {
             term.start();
-            term.awaitRegistered();
+            term.registration().awaitRegistered();
         }
         roleThread.start();
         elected.ifPresent(it -> it.roles.start());
@@ -376,7 +376,7 @@ public final class BrokerServer implements AutoCloseable {
 
     /** Number of name servers that know this broker. */
     public int registeredCount() {
-        return term.registeredCount();
+        return term.registration().registeredCount();
     }
 
     /** Unregisters, completes requests in flight, and closes the store. */

@@ -33,7 +33,7 @@ enum Mistake {
             "replication/LogReceiver",
             "appendedEnd = store.replicaLog().append(received);",
             "if (WRONG && store.state() instanceof io.apogeemq.store.StoreState.Writable) report(next + count); else $0",
-            "SlaveParts",
+            "replication/FollowerFeature",
             "follower.close();",
             "if (WRONG) return; $0"),
     APPENDS_AFTER_A_POWER_CUT_WITHOUT_FETCHING(

@@ -41,7 +41,7 @@ import java.util.function.LongToIntFunction;
  * since the topic table is written to disk first.
  *
  * <p>Messages are staged here and published once per read of a connection, before their answers are
- * sent (see {@code BrokerRequests}): one write and wake-up per message would cost more than storing
+ * sent (see {@code FeatureHost}): one write and wake-up per message would cost more than storing
  * it.
  *
  * <p>Hot path: no map, no copy of the body, one pass over the properties; allocates the header, the

@@ -103,6 +103,11 @@ public final class TopicConfigs {
         listeners.add(listener);
     }
 
+    /** Forgets the listeners of a role that has ended. */
+    void dropListeners() {
+        listeners.clear();
+    }
+
     /** Creates or updates a topic; true if that changed something. */
     public boolean createOrUpdate(TopicConfig topic) {
         return createOrUpdateAll(List.of(topic));

@@ -3,6 +3,7 @@ package io.apogeemq.broker.transaction;
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.copy.MessageCopier;
+import io.apogeemq.broker.delay.Deliveries;
 import io.apogeemq.broker.delay.TimerThread;
 import io.apogeemq.broker.group.ProducerGroups;
 import io.apogeemq.broker.offset.ConsumerOffsets;
@@ -21,7 +22,7 @@ import java.util.concurrent.Executor;
  *
  * <p>Threads: built before the store accepts messages; tasks of the thread {@code timer}.
  */
-public final class Transactions implements AutoCloseable {
+public final class Transactions implements Deliveries.Guest {
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     private final HalfMessages halves = new HalfMessages();
@@ -121,6 +122,7 @@ public final class Transactions implements AutoCloseable {
     }
 
     /** No copy below this physical offset lacks its op record. */
+    @Override
     public long unrecordedCopiesFrom() {
         return opRecords.unrecordedCopiesFrom();
     }

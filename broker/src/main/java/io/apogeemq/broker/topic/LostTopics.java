@@ -1,6 +1,5 @@
-package io.apogeemq.broker;
+package io.apogeemq.broker.topic;
 
-import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;

@@ -1,0 +1,95 @@
+package io.apogeemq.broker.admin;
+
+import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
+import static io.apogeemq.broker.feature.Roles.MASTER;
+import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.remoting.code.RequestCode.CONSUME_MESSAGE_DIRECTLY;
+import static io.apogeemq.remoting.code.RequestCode.DELETE_SUBSCRIPTIONGROUP;
+import static io.apogeemq.remoting.code.RequestCode.GET_ALL_PRODUCER_INFO;
+import static io.apogeemq.remoting.code.RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG;
+import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CONSUME_STATS;
+import static io.apogeemq.remoting.code.RequestCode.GET_CONSUMER_CONNECTION_LIST;
+import static io.apogeemq.remoting.code.RequestCode.GET_CONSUMER_RUNNING_INFO;
+import static io.apogeemq.remoting.code.RequestCode.GET_CONSUME_STATS;
+import static io.apogeemq.remoting.code.RequestCode.GET_PRODUCER_CONNECTION_LIST;
+import static io.apogeemq.remoting.code.RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG;
+import static io.apogeemq.remoting.code.RequestCode.INVOKE_BROKER_TO_RESET_OFFSET;
+import static io.apogeemq.remoting.code.RequestCode.QUERY_SUBSCRIPTION_BY_CONSUMER;
+import static io.apogeemq.remoting.code.RequestCode.QUERY_TOPICS_BY_CONSUMER;
+import static io.apogeemq.remoting.code.RequestCode.QUERY_TOPIC_CONSUME_BY_WHO;
+import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP;
+import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST;
+
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.group.ConsumerGroups;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.offset.OffsetFeature;
+import io.apogeemq.broker.offset.OffsetReset;
+import io.apogeemq.broker.pull.PullFeature;
+import io.apogeemq.broker.stats.StatsFeature;
+import io.apogeemq.broker.topic.TopicFeature;
+import io.apogeemq.store.MessageStore;
+
+/** What administrators see and change of groups: settings, connected clients, progress. */
+public final class GroupAdminFeature {
+    public GroupAdminFeature(
+            FeatureHost host,
+            TopicFeature topics,
+            GroupFeature groups,
+            OffsetFeature offsets,
+            PullFeature pulls,
+            StatsFeature stats) {
+        MessageStore store = host.store();
+        ConsumerGroups consumers = groups.consumers();
+
+        var configs =
+                new GroupAdmin(
+                        groups.configs(), offsets.committed(), offsets.file(), stats.counters());
+        host.serve(UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, configs::createOrUpdate, ADMIN, MASTER);
+        host.serve(
+                UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST,
+                configs::createOrUpdateAll,
+                ADMIN,
+                MASTER);
+        host.serve(DELETE_SUBSCRIPTIONGROUP, configs::delete, ADMIN, MASTER);
+        host.serve(GET_SUBSCRIPTIONGROUP_CONFIG, configs::show, ADMIN, ANY_ROLE);
+        host.serve(GET_ALL_SUBSCRIPTIONGROUP_CONFIG, configs::showAll, ADMIN, ANY_ROLE);
+
+        var clients = new ConnectionAdmin(consumers, groups.producers());
+        host.serve(GET_CONSUMER_CONNECTION_LIST, clients::consumers, ADMIN, ANY_ROLE);
+        host.serve(GET_PRODUCER_CONNECTION_LIST, clients::producers, ADMIN, ANY_ROLE);
+        host.serve(GET_ALL_PRODUCER_INFO, clients::allProducers, ADMIN, ANY_ROLE);
+
+        var relay =
+                new ClientRelay(
+                        consumers, groups.configs(), topics.configs(), store, host.identity());
+        host.serve(GET_CONSUMER_RUNNING_INFO, relay::runningInfo, ADMIN, ANY_ROLE);
+        host.serve(CONSUME_MESSAGE_DIRECTLY, relay::consumeDirectly, ADMIN, ANY_ROLE);
+
+        var progress =
+                new ProgressAdmin(
+                        consumers,
+                        offsets.committed(),
+                        topics.configs(),
+                        store,
+                        stats.counters(),
+                        host.identity());
+        host.serve(GET_CONSUME_STATS, progress::consumeStats, ADMIN, ANY_ROLE);
+        host.serve(GET_BROKER_CONSUME_STATS, progress::consumeStatsOfAll, ADMIN, ANY_ROLE);
+        host.serve(QUERY_TOPIC_CONSUME_BY_WHO, progress::groupsOfTopic, ADMIN, ANY_ROLE);
+        host.serve(QUERY_TOPICS_BY_CONSUMER, progress::topicsOfGroup, ADMIN, ANY_ROLE);
+        host.serve(QUERY_SUBSCRIPTION_BY_CONSUMER, progress::subscription, ADMIN, ANY_ROLE);
+
+        var reset =
+                new OffsetReset(
+                        offsets.committed(),
+                        offsets.file(),
+                        groups.configs(),
+                        topics.configs(),
+                        store,
+                        host.identity().brokerName(),
+                        consumers,
+                        pulls.longPolls()::wakeGroup);
+        host.serve(INVOKE_BROKER_TO_RESET_OFFSET, reset::reset, ADMIN, MASTER);
+    }
+}

@@ -1,0 +1,82 @@
+package io.apogeemq.broker.delay;
+
+import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
+import static io.apogeemq.broker.feature.Roles.MASTER;
+import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.broker.feature.RunsOn.IO;
+import static io.apogeemq.remoting.code.RequestCode.GET_TIMER_CHECK_POINT;
+import static io.apogeemq.remoting.code.RequestCode.LIST_TIMERS;
+import static io.apogeemq.remoting.code.RequestCode.RECALL_MESSAGE;
+
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.send.AckPolicy;
+import io.apogeemq.broker.send.SendConfig;
+import io.apogeemq.broker.topic.TopicFeature;
+import io.apogeemq.remoting.protocol.replica.ReplicaTables;
+import io.apogeemq.remoting.server.RequestProcessor;
+import io.apogeemq.store.StoreConfig;
+import io.apogeemq.store.timer.TimerConfig;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Delayed messages and timers. A master delivers them; a slave keeps a copy of its progress. */
+public final class DelayFeature {
+    private final FeatureHost host;
+    private final Optional<Deliveries> deliveries;
+    private final Optional<TimerProgress> copiedProgress;
+
+    /** @param acks of a master */
+    public DelayFeature(
+            FeatureHost host,
+            StoreConfig store,
+            TimerConfig config,
+            SendConfig send,
+            TopicFeature topics,
+            Supplier<AckPolicy> acks) {
+        this.host = host;
+        deliveries = host.onMaster(() -> new Deliveries(host, store, config, topics.configs()));
+        copiedProgress =
+                host.isMaster() ? Optional.empty() : Optional.of(new TimerProgress(host.store()));
+
+        var recall = timers().map(it -> newRecall(it, acks.get(), send));
+        var admin =
+                timers().map(it -> new TimerAdmin(host.store(), it, host.identity().brokerName()));
+        RequestProcessor progress =
+                admin.isPresent() ? admin.get()::progress : copiedProgress()::show;
+        host.serve(RECALL_MESSAGE, recall, IO, MASTER);
+        host.serve(LIST_TIMERS, admin.map(it -> it::list), ADMIN, MASTER);
+        host.serve(GET_TIMER_CHECK_POINT, progress, ADMIN, ANY_ROLE);
+    }
+
+    private RecallProcessor newRecall(Timers timers, AckPolicy acks, SendConfig send) {
+        return new RecallProcessor(
+                host.store(), acks, timers, host.identity(), send.regionId(), host.clock());
+    }
+
+    /** Only a master has them. */
+    public Deliveries deliveries() {
+        return deliveries.orElseThrow();
+    }
+
+    /** Only a slave has it. */
+    public TimerProgress copiedProgress() {
+        return copiedProgress.orElseThrow();
+    }
+
+    /** Empty on a slave. */
+    public Optional<Timers> timers() {
+        return deliveries.map(Deliveries::timers);
+    }
+
+    /** How far this broker has delivered timers. */
+    public ReplicaTables.Timers deliveredTimers() {
+        return timers().map(Timers::delivered).orElse(ReplicaTables.Timers.NONE);
+    }
+
+    /** A message has become visible. Hot: on the dispatch thread, for every message. */
+    public void onArrival(String topic, int queueId) {
+        if (deliveries.isPresent()) {
+            deliveries.get().onArrival(topic, queueId);
+        }
+    }
+}

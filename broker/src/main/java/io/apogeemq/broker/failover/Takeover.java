@@ -1,0 +1,53 @@
+package io.apogeemq.broker.failover;
+
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.common.io.DurableFiles;
+import io.apogeemq.store.flush.FlushConfig;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+
+/**
+ * What a broker knows about its log when it takes a role.
+ *
+ * @param isPromoted it is a master that was a slave: the old master may have had messages that never
+ *     got here
+ * @param mayBeShort it is a master whose consumers may have read more than this log has
+ * @param showsUnflushed its consumers see messages that a power cut would take
+ */
+public record Takeover(boolean isPromoted, boolean mayBeShort, boolean showsUnflushed) {
+    /** @param isIncomplete the store may lack messages that other members count on */
+    public static Takeover of(
+            FeatureHost host, Leadership leadership, FlushConfig flush, boolean isIncomplete) {
+        if (!host.isMaster()) {
+            return new Takeover(false, false, false);
+        }
+        boolean isPromoted = host.store().smallFiles().exists(slaveMarker(host));
+        boolean mayBeShort =
+                leadership.isElected()
+                        ? !leadership.isClean()
+                        : isPromoted || host.store().mayHaveLostMessages();
+        // An elected master shows consumers only what its in-sync replicas have.
+        boolean showsUnflushed = !leadership.isElected() && !flush.isSync();
+        return new Takeover(isPromoted, mayBeShort || isIncomplete, showsUnflushed);
+    }
+
+    /** Notes the role on disk. Call once the tables fit it, and before anything is appended. */
+    public static void complete(FeatureHost host) {
+        DurableFiles files = host.store().smallFiles();
+        Path marker = slaveMarker(host);
+        try {
+            if (host.isMaster()) {
+                files.delete(marker);
+            } else if (!files.exists(marker)) {
+                files.createMarker(marker);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("'" + marker + "' can't be written, check the disk", e);
+        }
+    }
+
+    private static Path slaveMarker(FeatureHost host) {
+        return host.configDir().resolve("isSlave");
+    }
+}

@@ -1,0 +1,235 @@
+package io.apogeemq.broker.feature;
+
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.BrokerIdentity;
+import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.config.ReplicationKeys;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Workers;
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.server.ProcessorTable;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestProcessor;
+import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.remoting.transport.Connection;
+import io.apogeemq.store.MessageStore;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Runs the features of a broker in one role: lends them the store and threads, and takes their
+ * declarations. Requests go straight to the declared handlers, not through this class.
+ *
+ * <p>Threads: one declares, starts and closes; any reads. Owns the threads {@code scheduler}, {@code
+ * admin-n} and {@code cold-read-n}.
+ */
+public final class FeatureHost implements AutoCloseable {
+    private static final int ADMIN_THREADS = 4;
+    private static final int COLD_READ_THREADS = 4;
+    private static final int QUEUED_WORK = 1024;
+
+    private final BrokerIdentity identity;
+    private final boolean isMaster;
+    private final LiveConfig live;
+    private final MessageStore store;
+    private final Path configDir;
+    private final Machine machine;
+    private final ScheduledExecutorService scheduler;
+    private final Workers admin;
+    private final Workers coldRead;
+    private final Caller client;
+
+    private final Lifecycle lifecycle;
+    private final ProcessorTable.Builder requests = ProcessorTable.builder();
+    private final List<Consumer<Connection>> disconnects = new ArrayList<>();
+    private final List<PeriodicTask> periodic = new ArrayList<>();
+
+    /** @param store open, but without new messages until {@link #start} */
+    public FeatureHost(
+            BrokerIdentity identity,
+            LiveConfig live,
+            MessageStore store,
+            Path configDir,
+            Machine machine) {
+        this.identity = identity;
+        this.isMaster = ReplicationKeys.role(live.values()) != BrokerConfigKeys.BrokerRole.SLAVE;
+        this.live = live;
+        this.store = store;
+        this.configDir = configDir;
+        this.machine = machine;
+        this.lifecycle = new Lifecycle(machine.clock());
+        this.scheduler = machine.scheduler("scheduler");
+        this.admin = machine.workers("admin", ADMIN_THREADS, QUEUED_WORK);
+        this.coldRead = machine.workers("cold-read", COLD_READ_THREADS, QUEUED_WORK);
+        this.client = machine.client();
+        onStop("scheduler", scheduler::shutdownNow);
+        onStop("admin", admin);
+        onStop("cold reads", coldRead);
+        onStop("client", client);
+    }
+
+    // ---- what features use
+
+    /** As at the beginning of this role. */
+    public BrokerIdentity identity() {
+        return identity;
+    }
+
+    public boolean isMaster() {
+        return isMaster;
+    }
+
+    public LiveConfig live() {
+        return live;
+    }
+
+    public MessageStore store() {
+        return store;
+    }
+
+    /** Where the files of tables are. */
+    public Path configDir() {
+        return configDir;
+    }
+
+    public Machine machine() {
+        return machine;
+    }
+
+    public Clock clock() {
+        return machine.clock();
+    }
+
+    /** A single thread, for short tasks. */
+    public ScheduledExecutorService scheduler() {
+        return scheduler;
+    }
+
+    /** For work that may wait for the disk. */
+    public Workers admin() {
+        return admin;
+    }
+
+    /** For reading old messages from the disk. */
+    public Workers coldRead() {
+        return coldRead;
+    }
+
+    /** For asking name servers. */
+    public Caller client() {
+        return client;
+    }
+
+    /** Builds a part that only a master has. */
+    public <T> Optional<T> onMaster(Supplier<T> part) {
+        return isMaster ? Optional.of(part.get()) : Optional.empty();
+    }
+
+    // ---- what features declare
+
+    /** Declares a request. Codes that no feature declares are unsupported. */
+    public void serve(int code, RequestProcessor handler, RunsOn thread, Roles roles) {
+        serve(code, Optional.of(handler), thread, roles);
+    }
+
+    /** The same for a handler that exists only in these roles, see {@link #onMaster}. */
+    public void serve(
+            int code, Optional<? extends RequestProcessor> handler, RunsOn thread, Roles roles) {
+        if (!isAmong(roles)) {
+            requests.on(code, FeatureHost::refuseAsSlave);
+        } else if (thread == RunsOn.IO) {
+            requests.on(code, handler.orElseThrow());
+        } else {
+            requests.on(code, handler.orElseThrow(), admin);
+        }
+    }
+
+    private boolean isAmong(Roles roles) {
+        return switch (roles) {
+            case ANY_ROLE -> true;
+            case MASTER -> isMaster;
+            case FOLLOWED -> isMaster || identity.brokerId() == 0;
+        };
+    }
+
+    private static void refuseAsSlave(RemotingCommand request, Reply reply) {
+        reply.fail(
+                ResponseCode.SERVICE_NOT_AVAILABLE,
+                "this broker is a slave: only its master takes this request");
+    }
+
+    /** Guards a handler that would show messages which the next master may lack. */
+    public RequestProcessor ifConfirmed(RequestProcessor handler) {
+        return (request, reply) -> {
+            if (store.hasUnconfirmedTail()) {
+                throw new RequestRefused(
+                        ResponseCode.SERVICE_NOT_AVAILABLE,
+                        "the other replicas have not confirmed this broker's log yet, try again");
+            }
+            handler.process(request, reply);
+        };
+    }
+
+    /** Declares a table whose changes are saved in the background, and when the role ends. */
+    public void table(String name, Runnable saveChanges) {
+        Duration interval = live.values().duration(BrokerConfigKeys.FLUSH_CONSUMER_OFFSET_INTERVAL);
+        every(interval, name, saveChanges, admin);
+        onStop(name, saveChanges::run);
+    }
+
+    /** Declares short periodic work, which runs on the scheduler. */
+    public void every(Duration interval, String name, Runnable work) {
+        every(interval, name, work, Runnable::run);
+    }
+
+    /** Declares periodic work that may block. A turn is skipped if the executor is full. */
+    public void every(Duration interval, String name, Runnable work, Executor executor) {
+        periodic.add(new PeriodicTask(name, interval, executor, work));
+    }
+
+    /** Called on the io thread of a client's connection that has closed. */
+    public void onDisconnect(Consumer<Connection> listener) {
+        disconnects.add(listener);
+    }
+
+    /** Parts start in the order of these calls. */
+    public void onStart(Runnable start) {
+        lifecycle.onStart(start);
+    }
+
+    /** Parts are closed in the reverse order of these calls, also if they never started. */
+    public void onStop(String name, AutoCloseable part) {
+        lifecycle.onStop(name, part);
+    }
+
+    // ---- what the broker does with it
+
+    ProcessorTable requests() {
+        // Sends only stage their messages: those of one read of a connection are written together.
+        return (isMaster ? requests.beforeAnswers(store::publish) : requests).build();
+    }
+
+    void disconnected(Connection connection) {
+        disconnects.forEach(listener -> listener.accept(connection));
+    }
+
+    public void start() {
+        lifecycle.start();
+        periodic.forEach(task -> task.schedule(scheduler, store.failingTasks()));
+    }
+
+    @Override
+    public void close() {
+        lifecycle.stop();
+    }
+}

@@ -1,0 +1,117 @@
+package io.apogeemq.broker.group;
+
+import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
+import static io.apogeemq.broker.feature.RunsOn.IO;
+import static io.apogeemq.remoting.code.RequestCode.CHECK_CLIENT_CONFIG;
+import static io.apogeemq.remoting.code.RequestCode.GET_CONSUMER_LIST_BY_GROUP;
+import static io.apogeemq.remoting.code.RequestCode.HEART_BEAT;
+import static io.apogeemq.remoting.code.RequestCode.QUERY_ASSIGNMENT;
+import static io.apogeemq.remoting.code.RequestCode.UNREGISTER_CLIENT;
+
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.filter.FilterTable;
+import io.apogeemq.broker.stats.StatsFeature;
+import io.apogeemq.broker.topic.TopicFeature;
+import io.apogeemq.common.concurrent.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Groups of clients: their settings, connected members, filters and queue locks. */
+public final class GroupFeature {
+    private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration CLEANING_INTERVAL = Duration.ofMinutes(1);
+
+    private record Tables(
+            GroupConfigs configs,
+            ConsumerGroups consumers,
+            ProducerGroups producers,
+            QueueLocks locks,
+            FilterTable filters) {}
+
+    private final Tables tables;
+
+    public GroupFeature(
+            FeatureHost host,
+            TopicFeature topics,
+            StatsFeature stats,
+            Supplier<List<String>> nameServers,
+            Optional<GroupFeature> before) {
+        tables = before.isPresent() ? before.get().tables : open(host);
+
+        var clients =
+                new HeartbeatProcessor(
+                        consumers(),
+                        producers(),
+                        configs(),
+                        topics.configs(),
+                        filters(),
+                        host.admin());
+        var members = new ConsumerListProcessor(consumers(), filters());
+        var rebalance =
+                new ServerRebalance(
+                        consumers(), TopicRoutes.ofNameServers(nameServers, host.client()));
+        host.serve(HEART_BEAT, clients::heartbeat, IO, ANY_ROLE);
+        host.serve(UNREGISTER_CLIENT, clients::unregister, IO, ANY_ROLE);
+        host.serve(GET_CONSUMER_LIST_BY_GROUP, members::list, IO, ANY_ROLE);
+        host.serve(CHECK_CLIENT_CONFIG, members::checkConfig, IO, ANY_ROLE);
+        host.serve(QUERY_ASSIGNMENT, rebalance::assign, IO, ANY_ROLE);
+
+        var unused =
+                new UnusedGroups(
+                        configs(),
+                        consumers(),
+                        topics.configs(),
+                        stats.counters(),
+                        host.store()::hasQueue);
+        host.every(CLEANING_INTERVAL, "unused-groups", unused::clean, host.admin());
+        host.every(EXPIRY_INTERVAL, "client-expiry", this::expire);
+        host.onDisconnect(consumers()::connectionClosed);
+        host.onDisconnect(producers()::connectionClosed);
+    }
+
+    private static Tables open(FeatureHost host) {
+        LiveConfig live = host.live();
+        Clock clock = host.clock();
+        Duration timeout = live.values().duration(BrokerConfigKeys.CHANNEL_EXPIRED_TIMEOUT);
+        var configs =
+                GroupConfigs.open(
+                        host.store().smallFiles(), host.configDir(), live::autoCreateGroups, clock);
+        var notice = new RebalanceNotice(configs, live::notifiesGroupChanges);
+        return new Tables(
+                configs,
+                new ConsumerGroups(timeout, clock, notice),
+                new ProducerGroups(timeout, clock),
+                new QueueLocks(clock),
+                new FilterTable());
+    }
+
+    public GroupConfigs configs() {
+        return tables.configs;
+    }
+
+    public ConsumerGroups consumers() {
+        return tables.consumers;
+    }
+
+    public ProducerGroups producers() {
+        return tables.producers;
+    }
+
+    public QueueLocks locks() {
+        return tables.locks;
+    }
+
+    public FilterTable filters() {
+        return tables.filters;
+    }
+
+    private void expire() {
+        consumers().expire();
+        producers().expire();
+        locks().expire();
+    }
+}

@@ -1,0 +1,121 @@
+package io.apogeemq.broker.offset;
+
+import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
+import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.broker.feature.RunsOn.IO;
+import static io.apogeemq.remoting.code.RequestCode.GET_EARLIEST_MSG_STORETIME;
+import static io.apogeemq.remoting.code.RequestCode.GET_MAX_OFFSET;
+import static io.apogeemq.remoting.code.RequestCode.GET_MIN_OFFSET;
+import static io.apogeemq.remoting.code.RequestCode.QUERY_CONSUMER_OFFSET;
+import static io.apogeemq.remoting.code.RequestCode.SEARCH_OFFSET_BY_TIMESTAMP;
+import static io.apogeemq.remoting.code.RequestCode.UPDATE_CONSUMER_OFFSET;
+
+import io.apogeemq.broker.failover.Takeover;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.group.GroupConfigs;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.topic.TopicFeature;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.store.MessageStore;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** How far each group has consumed. */
+public final class OffsetFeature {
+    private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
+
+    private final ConsumerOffsets committed;
+    private final OffsetFile file;
+    private final LogTruncation truncation;
+
+    /** Call before anything is appended: offsets are compared with the ends of the queues. */
+    public OffsetFeature(
+            FeatureHost host,
+            Takeover takeover,
+            TopicFeature topics,
+            GroupFeature groups,
+            Optional<OffsetFeature> before) {
+        MessageStore store = host.store();
+        if (before.isPresent()) {
+            committed = before.get().committed;
+            file = before.get().file;
+        } else {
+            committed = new ConsumerOffsets(store::nextOffset);
+            file = new OffsetFile(store.smallFiles(), host.configDir(), committed, host.clock());
+            file.load(store.offsets().max() > 0, knownGroups(groups, topics));
+        }
+        truncation = openTruncation(host, takeover, groups);
+        topics.onDeleted(this::forget);
+        topics.configs()
+                .addListener(new AddedQueues(committed, file, store, () -> !host.isMaster()));
+
+        host.table("groups", () -> save(groups.configs()));
+        host.every(EXPIRY_INTERVAL, "truncation-expiry", truncation::expire);
+        store.failingTasks().watch("consume-offsets", file::trouble);
+
+        var offsets =
+                new OffsetProcessor(
+                        new ClientOffsets(committed, truncation, groups.consumers()),
+                        truncation,
+                        groups.configs(),
+                        topics.configs(),
+                        store,
+                        host.admin(),
+                        host.clock());
+        host.serve(QUERY_CONSUMER_OFFSET, offsets::query, IO, ANY_ROLE);
+        host.serve(UPDATE_CONSUMER_OFFSET, offsets::update, IO, ANY_ROLE);
+        host.serve(GET_MIN_OFFSET, offsets::min, IO, ANY_ROLE);
+        host.serve(GET_MAX_OFFSET, host.ifConfirmed(offsets::max), IO, ANY_ROLE);
+        host.serve(SEARCH_OFFSET_BY_TIMESTAMP, host.ifConfirmed(offsets::search), ADMIN, ANY_ROLE);
+        host.serve(GET_EARLIEST_MSG_STORETIME, offsets::earliest, ADMIN, ANY_ROLE);
+    }
+
+    public ConsumerOffsets committed() {
+        return committed;
+    }
+
+    public OffsetFile file() {
+        return file;
+    }
+
+    /** Redirects consumers that have read more than this log has. */
+    public LogTruncation truncation() {
+        return truncation;
+    }
+
+    /** Groups with settings or a retry topic. */
+    private static Set<String> knownGroups(GroupFeature groups, TopicFeature topics) {
+        Set<String> known = new HashSet<>(groups.configs().table().groups().keySet());
+        for (String topic : topics.configs().table().topics().keySet()) {
+            GroupName.ofRetryOrDeadLetterTopic(topic).ifPresent(known::add);
+        }
+        return known;
+    }
+
+    private LogTruncation openTruncation(FeatureHost host, Takeover takeover, GroupFeature groups) {
+        MessageStore store = host.store();
+        var opened =
+                LogTruncation.open(
+                        store.smallFiles(),
+                        host.configDir(),
+                        store,
+                        committed,
+                        groups.consumers(),
+                        takeover.mayBeShort(),
+                        host.clock());
+        return takeover.showsUnflushed() && store.hadCrashed() ? opened.afterCrash(store) : opened;
+    }
+
+    private void forget(String topic) {
+        committed.removeTopic(topic);
+        file.writeIfChanged();
+    }
+
+    /** Writes changed offsets, and the groups that got their first offset. */
+    private void save(GroupConfigs groups) {
+        file.writeIfChanged();
+        groups.saveUsed(committed::hasGroup);
+    }
+}

@@ -1,0 +1,61 @@
+package io.apogeemq.broker.pull;
+
+import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
+import static io.apogeemq.broker.feature.RunsOn.IO;
+import static io.apogeemq.remoting.code.RequestCode.LITE_PULL_MESSAGE;
+import static io.apogeemq.remoting.code.RequestCode.PULL_MESSAGE;
+
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.offset.OffsetFeature;
+import io.apogeemq.broker.stats.StatsFeature;
+import io.apogeemq.broker.topic.TopicFeature;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Gives messages to consumers. */
+public final class PullFeature {
+    private final LongPollTable longPolls;
+
+    /** @param slavesRead whether there are slaves that may serve consumers of old messages */
+    public PullFeature(
+            FeatureHost host,
+            Supplier<PullConfig> config,
+            TopicFeature topics,
+            GroupFeature groups,
+            OffsetFeature offsets,
+            StatsFeature stats,
+            BooleanSupplier slavesRead) {
+        longPolls = new LongPollTable(config.get());
+        topics.configs().addListener(longPolls);
+        host.onDisconnect(longPolls::connectionClosed);
+
+        var tables =
+                new PullProcessor.Tables(
+                        topics.configs(),
+                        groups.configs(),
+                        groups.consumers(),
+                        offsets.committed(),
+                        offsets.truncation(),
+                        groups.filters(),
+                        stats.counters());
+        var pulls =
+                new PullProcessor(
+                        config.get(),
+                        host.identity(),
+                        host.store(),
+                        host.live(),
+                        tables,
+                        longPolls,
+                        host.coldRead(),
+                        slavesRead);
+        host.live().onChange(() -> pulls.change(config.get()));
+        host.serve(PULL_MESSAGE, pulls, IO, ANY_ROLE);
+        host.serve(LITE_PULL_MESSAGE, pulls, IO, ANY_ROLE);
+    }
+
+    /** The pulls that wait for a message. */
+    public LongPollTable longPolls() {
+        return longPolls;
+    }
+}

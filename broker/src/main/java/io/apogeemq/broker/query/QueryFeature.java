@@ -1,0 +1,18 @@
+package io.apogeemq.broker.query;
+
+import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
+import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.remoting.code.RequestCode.QUERY_MESSAGE;
+import static io.apogeemq.remoting.code.RequestCode.VIEW_MESSAGE_BY_ID;
+
+import io.apogeemq.broker.feature.FeatureHost;
+
+/** Finds messages by id or by key. */
+public final class QueryFeature {
+    public QueryFeature(FeatureHost host) {
+        var byId = new ViewMessageProcessor(host.store());
+        var byKey = new QueryMessageProcessor(host.store());
+        host.serve(VIEW_MESSAGE_BY_ID, host.ifConfirmed(byId::view), ADMIN, ANY_ROLE);
+        host.serve(QUERY_MESSAGE, host.ifConfirmed(byKey::query), ADMIN, ANY_ROLE);
+    }
+}

@@ -1,0 +1,135 @@
+package io.apogeemq.broker.replication;
+
+import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
+import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.remoting.code.RequestCode.COPY_TABLES;
+import static io.apogeemq.remoting.code.RequestCode.GET_ALL_CONSUMER_OFFSET;
+import static io.apogeemq.remoting.code.RequestCode.GET_ALL_DELAY_OFFSET;
+import static io.apogeemq.remoting.code.RequestCode.GET_ALL_MESSAGE_REQUEST_MODE;
+import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_HA_STATUS;
+import static io.apogeemq.remoting.code.RequestCode.GET_TIMER_METRICS;
+
+import io.apogeemq.broker.delay.DelayFeature;
+import io.apogeemq.broker.failover.Election;
+import io.apogeemq.broker.failover.Master;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.feature.Roles;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.offset.OffsetFeature;
+import io.apogeemq.broker.persist.JsonTable;
+import io.apogeemq.broker.topic.TopicFeature;
+import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
+import io.apogeemq.store.MessageStore;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Copies the master's log and tables to a slave. Any role shows its own tables to other members. */
+public final class FollowerFeature {
+    private final FeatureHost host;
+    private final GroupMembers members;
+    private final Optional<Slave> slave;
+    private final HaStatusProcessor status;
+    private final MasterTables tables;
+
+    private record Slave(Follower follower, TableCopies copies) {}
+
+    /** @param election if a controller elects the master; otherwise name servers know it */
+    public FollowerFeature(
+            FeatureHost host,
+            Optional<Election> election,
+            StoreChanges changes,
+            ReplicationFeature replication,
+            TopicFeature topics,
+            GroupFeature groups,
+            OffsetFeature offsets,
+            DelayFeature delays) {
+        this.host = host;
+        this.members = replication.members();
+        MessageStore store = host.store();
+        Supplier<DelayOffsetTable> delayOffsets;
+        if (host.isMaster()) {
+            slave = Optional.empty();
+            delayOffsets = delays.deliveries()::progress;
+        } else {
+            Follower follower = newFollower(election, changes);
+            Path delayFile = host.configDir().resolve("delayOffset.json");
+            var copies =
+                    new TableCopies(
+                            store,
+                            follower,
+                            topics.configs(),
+                            groups.configs(),
+                            offsets.committed(),
+                            new JsonTable<>(store.smallFiles(), delayFile, DelayOffsetTable::read),
+                            delays.copiedProgress(),
+                            changes,
+                            host.machine());
+            slave = Optional.of(new Slave(follower, copies));
+            delayOffsets = copies::delayOffsets;
+            host.every(
+                    ReplicationFeature.EXPIRY_INTERVAL, "master-expiry", follower::closeIfSilent);
+            host.onStop("following", () -> stop(follower, copies));
+        }
+
+        status = new HaStatusProcessor(replication.replicas(), slave.map(Slave::follower));
+        tables =
+                new MasterTables(
+                        store,
+                        topics.configs(),
+                        groups.configs(),
+                        offsets.committed(),
+                        offsets.file(),
+                        delayOffsets,
+                        delays::deliveredTimers);
+        host.serve(GET_BROKER_HA_STATUS, status, ADMIN, ANY_ROLE);
+        host.serve(COPY_TABLES, tables::copy, ADMIN, Roles.FOLLOWED);
+        host.serve(GET_ALL_CONSUMER_OFFSET, tables::consumerOffsets, ADMIN, ANY_ROLE);
+        host.serve(GET_ALL_DELAY_OFFSET, tables::delayOffsets, ADMIN, ANY_ROLE);
+        host.serve(GET_TIMER_METRICS, tables::timerMetrics, ADMIN, ANY_ROLE);
+        host.serve(GET_ALL_MESSAGE_REQUEST_MODE, tables::requestModes, ADMIN, ANY_ROLE);
+    }
+
+    private Follower newFollower(Optional<Election> election, StoreChanges changes) {
+        return new Follower(
+                host.identity(),
+                host.store(),
+                election.map(Election::epochs),
+                election.map(Election::master).orElse(members::master),
+                changes,
+                host.machine());
+    }
+
+    /** Call when the ports are open: a master takes a slave whose port refuses for ended. */
+    public void start() {
+        if (slave.isPresent()) {
+            slave.get().follower.start();
+            slave.get().copies.start();
+        }
+    }
+
+    /** The master has changed, if this is another one: a slave follows nobody else any more. */
+    public void followOnly(Master current) {
+        slave.ifPresent(it -> it.follower.followOnly(current));
+    }
+
+    /** The address of a slave's configured master, if one is known. May wait for the network. */
+    public Optional<String> master() {
+        return slave.flatMap(
+                it -> members.master().map(Master::address).or(() -> it.follower.state().master()));
+    }
+
+    public HaStatusProcessor status() {
+        return status;
+    }
+
+    public MasterTables tables() {
+        return tables;
+    }
+
+    private void stop(Follower follower, TableCopies copies) {
+        host.client().close(); // or a name server that is frozen would delay the next role
+        follower.close();
+        copies.close();
+    }
+}

@@ -1,0 +1,103 @@
+package io.apogeemq.broker.replication;
+
+import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
+import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.remoting.code.RequestCode.ATTACH_REPLICA;
+
+import io.apogeemq.broker.config.BrokerIdentity;
+import io.apogeemq.broker.config.ReplicationKeys;
+import io.apogeemq.broker.failover.Election;
+import io.apogeemq.broker.failover.Leadership;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.send.AckPolicy;
+import io.apogeemq.broker.send.SendConfig;
+import io.apogeemq.store.MessageStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Sends the log to other members of the group, and knows when a message may be acknowledged. */
+public final class ReplicationFeature {
+    static final Duration EXPIRY_INTERVAL = Duration.ofMillis(100);
+
+    /** The settings of this feature, as they are at one moment. */
+    public record Config(
+            BrokerIdentity identity,
+            String bindAddress,
+            List<String> nameServers,
+            ReplicationConfig replication,
+            SendConfig send) {}
+
+    private final FeatureHost host;
+    private final GroupMembers members;
+    private final Replication replicas;
+    private final Optional<AckPolicy> acks;
+
+    public ReplicationFeature(
+            FeatureHost host,
+            Supplier<Config> current,
+            Leadership leadership,
+            Optional<Election> election) {
+        this.host = host;
+        Config config = current.get();
+        MessageStore store = host.store();
+        members =
+                new GroupMembers(config.identity, config.nameServers, host.client(), host.clock());
+        replicas =
+                new Replication(
+                        config.identity,
+                        config.replication,
+                        leadership,
+                        election.map(Election::epochs),
+                        store,
+                        members::slaves,
+                        host.machine());
+        acks = host.onMaster(() -> newAcks(config.send));
+
+        host.serve(ATTACH_REPLICA, replicas::attach, ADMIN, ANY_ROLE);
+        host.every(EXPIRY_INTERVAL, "replica-expiry", replicas::expire);
+        host.live().onChange(() -> change(current.get()));
+        host.onStart(
+                () -> {
+                    store.onWritten(replicas::wake);
+                    replicas.start(config.bindAddress);
+                });
+        host.onStop("replication", replicas);
+    }
+
+    /** Only a master has one. */
+    public AckPolicy acks() {
+        return acks.orElseThrow();
+    }
+
+    /** The brokers that follow this one. */
+    public Replication replicas() {
+        return replicas;
+    }
+
+    /** Whether there are slaves that may serve consumers of old messages. */
+    public boolean slavesRead() {
+        return host.live().values().bool(ReplicationKeys.SLAVE_READ_ENABLE)
+                && (!host.isMaster() || replicas.hasReplicas());
+    }
+
+    GroupMembers members() {
+        return members;
+    }
+
+    private AckPolicy newAcks(SendConfig config) {
+        return new AckPolicy(
+                config,
+                host.store().confirmed(),
+                replicas.replicas(),
+                host.scheduler(),
+                host.clock());
+    }
+
+    private void change(Config config) {
+        acks.ifPresent(it -> it.change(config.send));
+        replicas.change(config.replication);
+        members.change(config.identity, config.nameServers);
+    }
+}

@@ -1,0 +1,81 @@
+package io.apogeemq.broker.send;
+
+import static io.apogeemq.broker.feature.Roles.MASTER;
+import static io.apogeemq.broker.feature.RunsOn.IO;
+import static io.apogeemq.remoting.code.RequestCode.SEND_BATCH_MESSAGE;
+import static io.apogeemq.remoting.code.RequestCode.SEND_MESSAGE;
+import static io.apogeemq.remoting.code.RequestCode.SEND_MESSAGE_V2;
+import static io.apogeemq.remoting.code.RequestCode.SEND_REPLY_MESSAGE;
+import static io.apogeemq.remoting.code.RequestCode.SEND_REPLY_MESSAGE_V2;
+
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.group.RetryRules;
+import io.apogeemq.broker.stats.StatsFeature;
+import io.apogeemq.broker.topic.TopicFeature;
+import java.util.Optional;
+import java.util.function.LongToIntFunction;
+import java.util.function.Supplier;
+
+/** Accepts messages, on a master. */
+public final class SendFeature {
+    private final FeatureHost host;
+    private final Supplier<SendConfig> config;
+    private final GroupFeature groups;
+    private final RetryRules retries;
+
+    /** What a master's sends need of features that build on this package. */
+    public record Needs(AckPolicy acks, OpenTransactions transactions, LongToIntFunction timers) {}
+
+    /** @param needs empty on a slave */
+    public SendFeature(
+            FeatureHost host,
+            Supplier<SendConfig> config,
+            TopicFeature topics,
+            GroupFeature groups,
+            StatsFeature stats,
+            Optional<Needs> needs) {
+        this.host = host;
+        this.config = config;
+        this.groups = groups;
+        this.retries = new RetryRules(config.get().delayLevels(), groups.configs(), groups.locks());
+
+        var sends = needs.map(it -> newSends(topics, stats, it));
+        var replies = sends.map(this::newReplies);
+        host.serve(SEND_MESSAGE, sends, IO, MASTER);
+        host.serve(SEND_MESSAGE_V2, sends, IO, MASTER);
+        host.serve(SEND_BATCH_MESSAGE, sends, IO, MASTER);
+        host.serve(SEND_REPLY_MESSAGE, replies, IO, MASTER);
+        host.serve(SEND_REPLY_MESSAGE_V2, replies, IO, MASTER);
+    }
+
+    public RetryRules retries() {
+        return retries;
+    }
+
+    private SendProcessor newSends(TopicFeature topics, StatsFeature stats, Needs needs) {
+        var sends =
+                new SendProcessor(
+                        config.get(),
+                        host.identity(),
+                        host.store(),
+                        topics.configs(),
+                        host.live(),
+                        stats.counters(),
+                        retries,
+                        needs.transactions,
+                        needs.timers,
+                        needs.acks,
+                        host.admin(),
+                        host.clock());
+        host.live().onChange(() -> sends.change(config.get()));
+        return sends;
+    }
+
+    private ReplyMessageProcessor newReplies(SendProcessor sends) {
+        boolean isStored = host.live().values().bool(BrokerConfigKeys.STORE_REPLY_MESSAGE_ENABLE);
+        return new ReplyMessageProcessor(
+                config.get(), host.identity(), groups.producers(), sends, isStored);
+    }
+}

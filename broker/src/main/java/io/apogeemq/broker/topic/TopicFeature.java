@@ -1,0 +1,100 @@
+package io.apogeemq.broker.topic;
+
+import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
+import static io.apogeemq.broker.feature.Roles.MASTER;
+import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.remoting.code.RequestCode.DELETE_TOPIC_IN_BROKER;
+import static io.apogeemq.remoting.code.RequestCode.GET_ALL_TOPIC_CONFIG;
+import static io.apogeemq.remoting.code.RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER;
+import static io.apogeemq.remoting.code.RequestCode.GET_TOPIC_CONFIG;
+import static io.apogeemq.remoting.code.RequestCode.GET_TOPIC_STATS_INFO;
+import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_TOPIC;
+import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_TOPIC_LIST;
+
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.stats.StatsFeature;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.store.MessageStore;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The topics of a broker. */
+public final class TopicFeature {
+    private final TopicConfigs configs;
+    private final SystemTopics system;
+
+    /**
+     * @param isPromoted a slave gets messages before their topic, so some topics may be missing
+     * @param registered completes when the name servers know the changes made so far
+     */
+    public TopicFeature(
+            FeatureHost host,
+            TopicRules rules,
+            boolean isPromoted,
+            StatsFeature stats,
+            Supplier<CompletableFuture<Void>> registered,
+            Optional<TopicFeature> before) {
+        MessageStore store = host.store();
+        system = new SystemTopics(host.identity(), rules);
+        if (before.isPresent()) {
+            configs = before.get().configs;
+            configs.dropListeners();
+        } else {
+            configs = TopicConfigs.open(store.smallFiles(), host.configDir(), host.clock());
+        }
+        if (isPromoted || (before.isEmpty() && !configs.wasComplete())) {
+            createMissing(LostTopics.of(store, configs));
+        }
+        if (isPromoted || before.isEmpty()) {
+            createMissing(system.initial(host.live().autoCreateTopics()));
+        }
+        onDeleted(stats.counters()::removeTopic);
+
+        var topics =
+                new TopicProcessor(
+                        configs,
+                        system,
+                        store,
+                        stats.counters(),
+                        host.identity().brokerName(),
+                        registered);
+        host.serve(UPDATE_AND_CREATE_TOPIC, topics::createOrUpdate, ADMIN, MASTER);
+        host.serve(UPDATE_AND_CREATE_TOPIC_LIST, topics::createOrUpdateAll, ADMIN, MASTER);
+        host.serve(DELETE_TOPIC_IN_BROKER, topics::delete, ADMIN, MASTER);
+        host.serve(GET_TOPIC_CONFIG, topics::config, ADMIN, ANY_ROLE);
+        host.serve(GET_ALL_TOPIC_CONFIG, topics::all, ADMIN, ANY_ROLE);
+        host.serve(GET_SYSTEM_TOPIC_LIST_FROM_BROKER, topics::systemTopics, ADMIN, ANY_ROLE);
+        host.serve(GET_TOPIC_STATS_INFO, topics::stats, ADMIN, ANY_ROLE);
+    }
+
+    public TopicConfigs configs() {
+        return configs;
+    }
+
+    public SystemTopics system() {
+        return system;
+    }
+
+    /** Lets a feature forget what it knows about a deleted topic. */
+    public void onDeleted(Consumer<String> forget) {
+        configs.addListener(
+                new TopicChangeListener() {
+                    @Override
+                    public void onChanged(List<TopicConfig> changed) {}
+
+                    @Override
+                    public void onDeleted(String topic) {
+                        forget.accept(topic);
+                    }
+                });
+    }
+
+    /** Existing topics keep their settings. */
+    private void createMissing(List<TopicConfig> wanted) {
+        configs.createOrUpdateAll(
+                wanted.stream().filter(it -> configs.find(it.topicName()).isEmpty()).toList());
+    }
+}

@@ -1,0 +1,74 @@
+package io.apogeemq.broker.transaction;
+
+import static io.apogeemq.broker.feature.Roles.MASTER;
+import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.broker.feature.RunsOn.IO;
+import static io.apogeemq.remoting.code.RequestCode.END_TRANSACTION;
+import static io.apogeemq.remoting.code.RequestCode.LIST_TRANSACTIONS;
+import static io.apogeemq.remoting.code.RequestCode.RESUME_CHECK_HALF_MESSAGE;
+
+import io.apogeemq.broker.delay.DelayFeature;
+import io.apogeemq.broker.delay.Deliveries;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.offset.OffsetFeature;
+import io.apogeemq.broker.send.AckPolicy;
+import io.apogeemq.broker.send.OpenTransactions;
+import io.apogeemq.broker.stats.StatsFeature;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Transactional messages, which only a master takes. */
+public final class TransactionFeature {
+    private final Optional<Transactions> transactions;
+
+    /** @param acks of a master */
+    public TransactionFeature(
+            FeatureHost host,
+            GroupFeature groups,
+            OffsetFeature offsets,
+            DelayFeature delays,
+            StatsFeature stats,
+            Supplier<AckPolicy> acks) {
+        transactions =
+                host.onMaster(
+                        () -> build(host, groups, offsets, delays.deliveries(), stats, acks.get()));
+        var admin = transactions.map(Transactions::admin);
+        host.serve(END_TRANSACTION, transactions.map(Transactions::processor), IO, MASTER);
+        host.serve(LIST_TRANSACTIONS, admin.map(it -> it::list), ADMIN, MASTER);
+        host.serve(RESUME_CHECK_HALF_MESSAGE, admin.map(it -> it::resume), ADMIN, MASTER);
+    }
+
+    /** Where a master's sends register half messages. */
+    public OpenTransactions open() {
+        return transactions.orElseThrow().open();
+    }
+
+    private static Transactions build(
+            FeatureHost host,
+            GroupFeature groups,
+            OffsetFeature offsets,
+            Deliveries deliveries,
+            StatsFeature stats,
+            AckPolicy acks) {
+        var broker =
+                new Transactions.Environment(
+                        host.identity(),
+                        host.live(),
+                        host.store(),
+                        deliveries.copier(),
+                        offsets.committed(),
+                        groups.producers(),
+                        acks,
+                        stats.counters(),
+                        host.coldRead(),
+                        host.clock());
+        var built = new Transactions(broker, deliveries.thread(), deliveries.guestsCopiedBelow());
+        deliveries.add(built);
+        host.store()
+                .retention()
+                .holds()
+                .add("open transactions", built::oldestNeeded, built::carryForward);
+        return built;
+    }
+}

@@ -1,0 +1,216 @@
+package io.apogeemq.broker;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.server.ProcessorTable;
+import io.apogeemq.remoting.server.RemotingServer;
+import io.apogeemq.remoting.server.Server;
+import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.transport.EventLoops;
+import io.apogeemq.store.file.StoreFiles;
+import java.lang.ref.WeakReference;
+import java.lang.reflect.Field;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which requests each role serves on which thread, and what a role leaves behind. */
+class BrokerTermTest {
+    private static final Set<String> ANY_ROLE_ON_IO =
+            names(
+                    """
+                    CHECK_CLIENT_CONFIG CLEAN_EXPIRED_CONSUMEQUEUE DELETE_EXPIRED_COMMITLOG
+                    GET_CONSUMER_LIST_BY_GROUP GET_MAX_OFFSET GET_MIN_OFFSET HEART_BEAT
+                    LITE_PULL_MESSAGE LOCK_BATCH_MQ NOTIFY_BROKER_ROLE_CHANGED PULL_MESSAGE
+                    QUERY_ASSIGNMENT QUERY_CONSUMER_OFFSET UNLOCK_BATCH_MQ UNREGISTER_CLIENT
+                    UPDATE_CONSUMER_OFFSET
+                    """);
+    private static final Set<String> ANY_ROLE_ON_ADMIN =
+            names(
+                    """
+                    ATTACH_REPLICA CONSUME_MESSAGE_DIRECTLY GET_ALL_CONSUMER_OFFSET
+                    GET_ALL_DELAY_OFFSET GET_ALL_MESSAGE_REQUEST_MODE GET_ALL_PRODUCER_INFO
+                    GET_ALL_SUBSCRIPTIONGROUP_CONFIG GET_ALL_TOPIC_CONFIG GET_BROKER_CONFIG
+                    GET_BROKER_CONSUME_STATS GET_BROKER_EPOCH_CACHE GET_BROKER_HA_STATUS
+                    GET_BROKER_RUNTIME_INFO GET_CONSUMER_CONNECTION_LIST GET_CONSUMER_RUNNING_INFO
+                    GET_CONSUME_STATS GET_EARLIEST_MSG_STORETIME GET_PRODUCER_CONNECTION_LIST
+                    GET_SUBSCRIPTIONGROUP_CONFIG GET_SYSTEM_TOPIC_LIST_FROM_BROKER
+                    GET_TIMER_CHECK_POINT GET_TIMER_METRICS GET_TOPIC_CONFIG GET_TOPIC_STATS_INFO
+                    QUERY_MESSAGE QUERY_SUBSCRIPTION_BY_CONSUMER QUERY_TOPICS_BY_CONSUMER
+                    QUERY_TOPIC_CONSUME_BY_WHO SEARCH_OFFSET_BY_TIMESTAMP UPDATE_BROKER_CONFIG
+                    VERIFY_STORE VIEW_BROKER_STATS_DATA VIEW_MESSAGE_BY_ID
+                    """);
+    private static final Set<String> MASTER_ON_IO =
+            names(
+                    """
+                    CONSUMER_SEND_MSG_BACK END_TRANSACTION RECALL_MESSAGE SEND_BATCH_MESSAGE
+                    SEND_MESSAGE SEND_MESSAGE_V2 SEND_REPLY_MESSAGE SEND_REPLY_MESSAGE_V2
+                    """);
+    private static final Set<String> MASTER_ON_ADMIN =
+            names(
+                    """
+                    BEGIN_BACKUP MARK_BACKUP_LOG READ_BACKUP_LOG READ_BACKUP_TABLES
+                    COPY_TABLES DELETE_SUBSCRIPTIONGROUP DELETE_TOPIC_IN_BROKER
+                    INVOKE_BROKER_TO_RESET_OFFSET LIST_TIMERS LIST_TRANSACTIONS
+                    REDRIVE_DEAD_LETTERS RESUME_CHECK_HALF_MESSAGE
+                    UPDATE_AND_CREATE_SUBSCRIPTIONGROUP UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST
+                    UPDATE_AND_CREATE_TOPIC UPDATE_AND_CREATE_TOPIC_LIST
+                    """);
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @TempDir Path directory;
+    private final EventLoops loops = new EventLoops("test-io", 1, EventLoops.Transport.AUTO);
+    private final Machine machine = Machine.of(loops);
+    private final RemotingServer nameServer =
+            new RemotingServer(
+                    ServerConfig.onPort(0), loops, ProcessorTable.NONE, ConnectionListener.NONE);
+    private final List<WeakReference<Object>> schedulers = new CopyOnWriteArrayList<>();
+    private final Set<String> onIo = new TreeSet<>();
+    private final Set<String> onAdmin = new TreeSet<>();
+    private BrokerServer broker;
+
+    @AfterEach
+    void stop() {
+        broker.close();
+        nameServer.close();
+        loops.close();
+    }
+
+    @Test
+    void aMasterServesEveryRequestOnItsThread() throws Exception {
+        start();
+
+        assertEquals(union(ANY_ROLE_ON_IO, MASTER_ON_IO), onIo);
+        assertEquals(union(ANY_ROLE_ON_ADMIN, MASTER_ON_ADMIN), onAdmin);
+        assertEquals(Set.of(), refused());
+    }
+
+    @Test
+    void aSlaveRefusesWhatIsForMastersUntilItIsPromoted() throws Exception {
+        startSlave();
+        Set<String> forMasters = union(MASTER_ON_IO, MASTER_ON_ADMIN);
+        assertEquals(
+                union(union(ANY_ROLE_ON_IO, ANY_ROLE_ON_ADMIN), forMasters), union(onIo, onAdmin));
+        assertEquals(forMasters, refused());
+
+        promote();
+
+        assertEquals(Set.of(), refused());
+    }
+
+    /** A listener that stayed on a shared table would keep the scheduler of its term reachable. */
+    @Test
+    void nothingHoldsOnToTheTermOfAPromotedSlave() {
+        startSlave();
+
+        promote();
+
+        await().atMost(TIMEOUT)
+                .until(
+                        () -> {
+                            System.gc();
+                            return schedulers.get(0).refersTo(null);
+                        });
+    }
+
+    private void startSlave() {
+        nameServer.start();
+        start("brokerRole=SLAVE", "brokerId=1", "namesrvAddr=127.0.0.1:" + nameServer.port());
+    }
+
+    private void start(String... settings) {
+        broker =
+                new BrokerServer(
+                        BrokerFixture.config(directory, settings),
+                        watchedMachine(),
+                        StoreFiles.onDisk());
+        broker.start();
+    }
+
+    private Machine watchedMachine() {
+        return (Machine)
+                Proxy.newProxyInstance(
+                        getClass().getClassLoader(),
+                        new Class<?>[] {Machine.class},
+                        (proxy, method, arguments) -> {
+                            Object result = method.invoke(machine, arguments);
+                            if (result instanceof Server) {
+                                noteThreads((ProcessorTable) arguments[1]);
+                            } else if (method.getName().equals("scheduler")
+                                    && arguments[0].equals("scheduler")) {
+                                schedulers.add(new WeakReference<>(result));
+                            }
+                            return result;
+                        });
+    }
+
+    private void noteThreads(ProcessorTable table) throws IllegalAccessException {
+        for (Field code : RequestCode.class.getFields()) {
+            ProcessorTable.Route route = table.route(code.getInt(null));
+            if (route != null) {
+                (route.executor() == null ? onIo : onAdmin).add(code.getName());
+            }
+        }
+    }
+
+    private void promote() {
+        BrokerFixture.Answer answer =
+                call(RequestCode.UPDATE_BROKER_CONFIG, "brokerRole=ASYNC_MASTER");
+        assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
+        await().atMost(TIMEOUT).until(() -> !isRefused(RequestCode.SEND_MESSAGE));
+    }
+
+    private Set<String> refused() throws ReflectiveOperationException {
+        Set<String> refused = new TreeSet<>();
+        for (String name : union(onIo, onAdmin)) {
+            if (isRefused(RequestCode.class.getField(name).getInt(null))) {
+                refused.add(name);
+            }
+        }
+        return refused;
+    }
+
+    private boolean isRefused(int code) {
+        BrokerFixture.Answer answer = call(code, "");
+        return answer.code() == ResponseCode.SERVICE_NOT_AVAILABLE
+                && answer.remark().contains("only its master");
+    }
+
+    private BrokerFixture.Answer call(int code, String body) {
+        RemotingCommand request =
+                RemotingCommand.request(
+                        code, CommandHeader.EMPTY, body.getBytes(StandardCharsets.UTF_8));
+        try (Caller client = machine.client()) {
+            return BrokerFixture.get(
+                    client.call(broker.address(), request, TIMEOUT)
+                            .thenApply(BrokerFixture.Answer::of));
+        }
+    }
+
+    private static Set<String> names(String text) {
+        return Set.of(text.strip().split("\\s+", -1));
+    }
+
+    private static Set<String> union(Set<String> some, Set<String> others) {
+        Set<String> all = new TreeSet<>(some);
+        all.addAll(others);
+        return all;
+    }
+}
