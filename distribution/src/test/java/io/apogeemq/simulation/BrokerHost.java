@@ -136,6 +136,12 @@ final class BrokerHost {
         isConfiguredMaster = isMaster;
     }
 
+    /** What the guide says for a slave that is to give up confirmed messages. */
+    void forgetConfirmed() {
+        kill(0);
+        disk.remove(STORE.resolve("confirmedOffset"));
+    }
+
     boolean isDown() {
         return isDown;
     }

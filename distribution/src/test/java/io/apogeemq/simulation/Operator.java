@@ -102,12 +102,20 @@ final class Operator {
     // ---- looking; all of it waits
 
     int slavesInSync() {
+        return status(promises.master()).map(HaStatus::inSyncReplicas).orElse(0);
+    }
+
+    /** Whether a slave does not follow, because it would lose confirmed messages. */
+    boolean isRefusing(BrokerHost slave) {
+        return status(slave).filter(it -> it.state().contains("lacks confirmed")).isPresent();
+    }
+
+    private Optional<HaStatus> status(BrokerHost broker) {
         return ask(
-                        promises.master(),
+                        broker,
                         RemotingCommand.request(
                                 RequestCode.GET_BROKER_HA_STATUS, CommandHeader.EMPTY))
-                .map(status -> HaStatus.fromJson(status.bodyBytes()).inSyncReplicas())
-                .orElse(0);
+                .map(status -> HaStatus.fromJson(status.bodyBytes()));
     }
 
     long committedOffset(BrokerHost broker) {

@@ -36,6 +36,7 @@ final class Promises {
     private BrokerHost master;
     private int epoch;
     private int checkedEpoch;
+    private boolean hadTotalLoss;
     private long voidBefore; // 0: nothing may be lost
 
     Promises(Timeline time, Layout layout, List<BrokerHost> brokers) {
@@ -55,6 +56,11 @@ final class Promises {
 
     List<BrokerHost> keepers() {
         return keepers;
+    }
+
+    /** Whether all brokers that had to keep some messages have lost them, without anybody's consent. */
+    boolean hadTotalLoss() {
+        return hadTotalLoss;
     }
 
     /** The messages that consumers must get. */
@@ -140,6 +146,7 @@ final class Promises {
 
     void checkAll() {
         if (!keepers.isEmpty() && keepers.stream().allMatch(BrokerHost::mayLackMessages)) {
+            hadTotalLoss = true;
             makeVoid();
         }
         promises.forEach(this::check);

@@ -132,6 +132,9 @@ final class Scenario {
     }
 
     private String outage(long since) {
+        if (promises.hadTotalLoss() && layout.kind() != Layout.Kind.ASYNC_MASTER) {
+            brokers.stream().filter(operator::isRefusing).forEach(BrokerHost::forgetConfirmed);
+        }
         if (producers.lastSuccessAt() <= since) {
             return "no send succeeds";
         }

@@ -19,6 +19,7 @@ import io.apogeemq.store.query.MessageQuery;
 import io.apogeemq.store.read.ColdRead;
 import io.apogeemq.store.read.MessageReader;
 import io.apogeemq.store.recovery.StoreOpener;
+import io.apogeemq.store.replica.ConfirmedFile;
 import io.apogeemq.store.replica.ReplicaLog;
 import io.apogeemq.store.retention.DeadLetterRetention;
 import io.apogeemq.store.retention.DiskSpaceGuard;
@@ -114,7 +115,8 @@ final class StoreParts {
             Clock clock,
             Loops threads,
             WriteGate gate,
-            DiskSpaceGuard guard) {
+            DiskSpaceGuard guard)
+            throws IOException {
         this.failingTasks = new FailingTasks(clock);
         Loops loops = failingTasks.watching(threads);
         this.gate = gate;
@@ -219,7 +221,12 @@ final class StoreParts {
                                 commitLog.files(),
                                 config.delayLevels(),
                                 opened.checkpoint()::checksumsFrom);
-        this.replicaLog = new ReplicaLog(commitLog, gate, pipeline::written);
+        this.replicaLog =
+                new ReplicaLog(
+                        commitLog,
+                        gate,
+                        new ConfirmedFile(files, layout.confirmedFile(), opened.end()),
+                        pipeline::written);
         watchTasks();
     }
 
@@ -310,6 +317,7 @@ final class StoreParts {
         boolean wasSound = gate.isSound();
         gate.close();
         replicaLog.restart(); // waits for an append
+        replicaLog.knownConfirmed().close();
         scrub.close();
         commitLog.stop();
         pipeline.flushThread.close();

@@ -218,7 +218,10 @@ public final class RoleKeeper implements AutoCloseable {
             leadingEpoch = 0;
             master =
                     Optional.of(
-                            new Master(now.master().masterAddress(), now.master().masterEpoch()));
+                            new Master(
+                                    now.master().masterAddress(),
+                                    now.master().masterEpoch(),
+                                    now.master().forcedEpoch()));
             broker.follow(id);
         }
     }

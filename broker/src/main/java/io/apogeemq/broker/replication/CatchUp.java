@@ -116,7 +116,7 @@ public final class CatchUp {
         for (String slave : slaves) {
             try (MasterLink link =
                     new MasterLink(
-                            identity, store, Optional.empty(), new Master(slave, 0), machine)) {
+                            identity, store, Optional.empty(), Master.configured(slave), machine)) {
                 if (link.compare() instanceof LogComparison.Result.Follow equal) {
                     receive(link, link.connect(equal), equal.logEnd());
                 }

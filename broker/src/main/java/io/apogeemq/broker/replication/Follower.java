@@ -8,6 +8,8 @@ import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.replica.ConfirmedFile;
+import io.apogeemq.store.replica.RecordMark;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
@@ -169,6 +171,7 @@ public final class Follower implements AutoCloseable {
         }
         LogComparison.Result result = link.compare();
         if (result instanceof LogComparison.Result.Truncate truncate) {
+            requireNothingConfirmed(truncate.logEnd(), next);
             log.warn(
                     "the master does not have the end of our log, removing it master={} from={} to={}",
                     from,
@@ -190,6 +193,32 @@ public final class Follower implements AutoCloseable {
             store.failingTasks().succeeded(TASK);
             lastChange.note("connected to master " + from);
             log.info("following the master master={} from={}", from, store.offsets().max());
+        }
+    }
+
+    /** Confirmed messages are given up only after an election that has accepted their loss. */
+    private void requireNothingConfirmed(long behind, Master next) throws IOException {
+        ConfirmedFile confirmed = store.replicaLog().knownConfirmed();
+        // Not the offset itself, which may be the end of a filler.
+        long end =
+                store.replicaLog()
+                        .lastRecord(confirmed.offset())
+                        .map(RecordMark::endOffset)
+                        .orElse(0L);
+        boolean isForced =
+                epochs.filter(it -> it.at(store.offsets().max()) < next.forcedEpoch()).isPresent();
+        if (end > behind && !isForced) {
+            throw new IOException(
+                    "master '"
+                            + next.address()
+                            + "' lacks confirmed messages, from offset '"
+                            + behind
+                            + "' to '"
+                            + end
+                            + "'. To keep them, stop that master and make this broker the master."
+                            + " To give them up, stop this broker, delete '"
+                            + confirmed.path()
+                            + "', and start it");
         }
     }
 

@@ -51,7 +51,7 @@ public final class GroupMembers {
     public Optional<Master> master() {
         return Optional.ofNullable(members().get(MASTER_ID))
                 .filter(address -> !address.equals(identity.address()))
-                .map(address -> new Master(address, 0));
+                .map(Master::configured);
     }
 
     /** The addresses of the other slaves for clients. */

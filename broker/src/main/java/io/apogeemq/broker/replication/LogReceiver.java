@@ -24,6 +24,7 @@ final class LogReceiver {
     private final Link link;
     private final MessageStore store;
     private final boolean isMasterOurs;
+    private final boolean isSynchronous;
     private final Clock clock;
     private final ByteBuffer received = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private final ReentrantLock reportLock = new ReentrantLock();
@@ -40,8 +41,16 @@ final class LogReceiver {
 
     /**
      * @param from offset from which the master sends its log
+     * @param isSynchronous whether what the master confirms must not be lost
      */
-    LogReceiver(Link link, MessageStore store, long from, boolean isMasterOurs, Clock clock) {
+    LogReceiver(
+            Link link,
+            MessageStore store,
+            long from,
+            boolean isMasterOurs,
+            boolean isSynchronous,
+            Clock clock) {
+        this.isSynchronous = isSynchronous;
         this.link = link;
         this.store = store;
         this.next = from;
@@ -94,6 +103,9 @@ final class LogReceiver {
         }
         received.compact();
         reportProgress();
+        if (isSynchronous) {
+            store.replicaLog().knownConfirmed().advance(Math.min(confirmed, appendedEnd));
+        }
         if (isMasterOurs) {
             store.confirmUpTo(confirmed); // last: waking the dispatch would delay the report
         }

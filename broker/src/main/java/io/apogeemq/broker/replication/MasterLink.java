@@ -39,6 +39,7 @@ final class MasterLink implements AutoCloseable {
     private final Caller client;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private boolean isMasterOurs;
+    private boolean isSynchronous;
     private byte[] masterEpochs; // from its last answer
     private volatile Link link; // null: not connected
 
@@ -110,7 +111,10 @@ final class MasterLink implements AutoCloseable {
                         "broker '" + master.address() + "' refuses this one: " + response.remark());
             }
             masterEpochs = response.bodyBytes();
-            return AttachReplicaResponseHeader.read(response.fields());
+            AttachReplicaResponseHeader answer =
+                    AttachReplicaResponseHeader.read(response.fields());
+            isSynchronous = answer.isSynchronous() || epochs.isPresent();
+            return answer;
         } finally {
             response.release();
         }
@@ -121,6 +125,9 @@ final class MasterLink implements AutoCloseable {
         if (epochs.isPresent() && isMasterOurs) {
             epochs.get().copy(BrokerEpochs.fromJson(masterEpochs));
         }
+        if (isSynchronous) {
+            store.replicaLog().knownConfirmed().create();
+        }
         long end = store.offsets().max();
         if (store.persistedOffset() < end) { // the master counts on what the greeting says
             machine.clock().await(store.flush(), TIMEOUT);
@@ -129,7 +136,8 @@ final class MasterLink implements AutoCloseable {
         if (closed.isDone()) {
             link.close();
         }
-        LogReceiver receiver = new LogReceiver(link, store, end, isMasterOurs, machine.clock());
+        LogReceiver receiver =
+                new LogReceiver(link, store, end, isMasterOurs, isSynchronous, machine.clock());
         receiver.greet(admitted.ticket());
         return receiver;
     }

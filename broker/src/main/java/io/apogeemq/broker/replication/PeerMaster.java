@@ -54,7 +54,8 @@ final class PeerMaster implements LogComparison.Master {
                 log.end(),
                 Integer.parseInt(required(settings, "mappedFileSizeCommitLog")),
                 required(settings, "brokerIP2") + ':' + required(settings, "haListenPort"),
-                isEqual && isAtEnd ? TICKET : AttachReplicaResponseHeader.NO_TICKET);
+                isEqual && isAtEnd ? TICKET : AttachReplicaResponseHeader.NO_TICKET,
+                false);
     }
 
     private boolean has(RecordMark mark) throws IOException {

@@ -114,6 +114,9 @@ final class ReplicaConnection implements AutoCloseable {
                 replica.admit();
             }
             replica.reported(end);
+            if (replica.isInSync() && replicas.areAwaited()) {
+                store.replicaLog().knownConfirmed().advance(Math.min(end, confirmed()));
+            }
         }
         received.compact();
         return 0;

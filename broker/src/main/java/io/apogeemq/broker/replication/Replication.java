@@ -48,6 +48,7 @@ public final class Replication implements AutoCloseable {
     private final MessageStore store;
     private final Machine machine;
     private final int epoch;
+    private final boolean isSynchronous;
     private final Optional<LogEpochs> epochs;
     private final Tickets tickets;
     private final InSyncSet inSync;
@@ -71,6 +72,7 @@ public final class Replication implements AutoCloseable {
         this.machine = machine;
         this.epoch = leadership.epoch();
         this.epochs = epochs;
+        this.isSynchronous = config.isSynchronous();
         this.tickets = new Tickets(epochs.isPresent());
         this.inSync =
                 new InSyncSet(
@@ -113,6 +115,9 @@ public final class Replication implements AutoCloseable {
 
     /** Listens for replicas. */
     public void start(String bindAddress) {
+        if (isSynchronous) {
+            store.replicaLog().knownConfirmed().create();
+        }
         inSync.open();
         try {
             server = machine.listen(bindAddress, identity.haPort());
@@ -179,6 +184,9 @@ public final class Replication implements AutoCloseable {
     public void expire() {
         connections.forEach(ReplicaConnection::closeIfSilent);
         inSync.expire();
+        if (epoch > 0 && !store.hasUnconfirmedTail()) { // an elected master acknowledges alone, too
+            store.replicaLog().knownConfirmed().advance(store.confirmed().value());
+        }
     }
 
     /**
@@ -215,7 +223,8 @@ public final class Replication implements AutoCloseable {
                                 store.offsets().max(),
                                 mine.fileBytes(),
                                 identity.haAddress(),
-                                ticket),
+                                ticket,
+                                isSynchronous),
                         epochs.map(it -> it.describe(identity, store.offsets().max()).toJson())
                                 .orElse(new byte[0])));
     }

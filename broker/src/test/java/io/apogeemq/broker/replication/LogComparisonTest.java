@@ -138,6 +138,7 @@ class LogComparisonTest {
                 master.offsets().max(),
                 master.replicaLog().fileBytes(),
                 "127.0.0.1:1",
-                isFollowed ? 1 : AttachReplicaResponseHeader.NO_TICKET);
+                isFollowed ? 1 : AttachReplicaResponseHeader.NO_TICKET,
+                false);
     }
 }

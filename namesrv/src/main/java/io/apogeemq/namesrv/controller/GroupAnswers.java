@@ -22,7 +22,8 @@ final class GroupAnswers {
                         group.address(group.master()),
                         group.epoch(),
                         group.inSyncEpoch(),
-                        group.reason())
+                        group.reason(),
+                        group.forcedEpoch())
                 : MasterHeader.NONE;
     }
 

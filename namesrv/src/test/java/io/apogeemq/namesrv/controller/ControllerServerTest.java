@@ -89,7 +89,7 @@ class ControllerServerTest {
             notice = two.notices.poll(30, TimeUnit.SECONDS);
         }
         assertEquals(
-                new MasterHeader(2, two.address(), 2, 3, ElectionReason.MASTER_FAILED), notice);
+                new MasterHeader(2, two.address(), 2, 3, ElectionReason.MASTER_FAILED, 0), notice);
         assertEquals(notice, awaitMaster(two, 2));
     }
 
@@ -145,7 +145,7 @@ class ControllerServerTest {
         controllers.stop(first);
 
         MasterHeader master =
-                new MasterHeader(1, brokers.get(0).address(), 1, 2, ElectionReason.FIRST);
+                new MasterHeader(1, brokers.get(0).address(), 1, 2, ElectionReason.FIRST, 0);
         assertEquals(master, awaitMaster(brokers.get(0), 1));
         controllers.start(first);
         controllers.stop(controllers.leader());

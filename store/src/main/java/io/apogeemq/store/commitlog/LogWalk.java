@@ -62,6 +62,11 @@ public final class LogWalk implements AutoCloseable {
         /** The whole log. */
         public static final Range ALL = upTo(Long.MAX_VALUE);
 
+        /** From a record boundary to the end of the log. */
+        public static Range behind(long from) {
+            return new Range(from, Long.MAX_VALUE, false, ALL.zerosAtEnd());
+        }
+
         /** From the start of the log to a limit. */
         public static Range upTo(long limit) {
             return new Range(0, limit, false, 32 << 20);

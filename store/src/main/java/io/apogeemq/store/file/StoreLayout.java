@@ -14,6 +14,8 @@ import java.nio.file.Path;
  * batchentries/{topic}/{queueId}/{20 digits}   the same queues as ConsumeQueues, an entry for each message
  * timerwheel, timerlog/{20 digits}             which timer is due when
  * epochFileCheckpoint                          which master's term begins where in the log
+ * confirmedOffset                              how much of the log a synchronous master has confirmed
+ * truncated/                                   copies of records that were removed from the log
  * config/timercheck                            progress of the timers, 4096 bytes
  * checkpoint                                   progress, 4096 bytes
  * queues                                       ends of all queues at the last clean stop; deleted topics
@@ -22,8 +24,8 @@ import java.nio.file.Path;
  * reserve                                      space kept for small files on a full disk; zeros
  * </pre>
  *
- * Source: store spec, "Store directory layout"; {@code queues}, {@code batchentries} and {@code
- * reserve} are our own.
+ * Source: store spec, "Store directory layout"; {@code queues}, {@code batchentries}, {@code
+ * confirmedOffset}, {@code truncated} and {@code reserve} are our own.
  */
 public record StoreLayout(Path rootDir, Path commitLogDir) {
 
@@ -81,6 +83,14 @@ public record StoreLayout(Path rootDir, Path commitLogDir) {
 
     public Path epochFile() {
         return rootDir.resolve("epochFileCheckpoint");
+    }
+
+    public Path confirmedFile() {
+        return rootDir.resolve("confirmedOffset");
+    }
+
+    public Path truncatedDir() {
+        return rootDir.resolve("truncated");
     }
 
     public Path timerCheckFile() {

@@ -54,9 +54,7 @@ public final class ClosedStore {
         if (!hasCrashed()) {
             return false;
         }
-        LogWalk.Range rest =
-                new LogWalk.Range(
-                        wholeBelow(), Long.MAX_VALUE, false, LogWalk.Range.ALL.zerosAtEnd());
+        LogWalk.Range rest = LogWalk.Range.behind(wholeBelow());
         List<LogFile> log = LogFile.of(files, layout.commitLogDir());
         try (LogWalk walk =
                 new LogWalk(files, log, rest, new RecordScanner(), stale -> false, bytes -> {})) {
@@ -93,7 +91,8 @@ public final class ClosedStore {
 
     /**
      * Removes everything behind an offset, which is between two records and not within a client
-     * batch. The next start finds exactly this end, and makes queues and index fit.
+     * batch. The next start finds exactly this end, and makes queues and index fit. A copy of the
+     * records stays in {@link StoreLayout#truncatedDir}.
      */
     public void truncate(long logEnd) throws IOException {
         Closeable lock = lock();
@@ -110,6 +109,7 @@ public final class ClosedStore {
                                 + log.get(0).firstOffset()
                                 + "'");
             }
+            new TruncatedLog(files, layout).keep(log, logEnd);
             distrust(logEnd);
             cut(log, logEnd);
         } finally {

@@ -27,12 +27,15 @@ public final class ReplicaLog {
 
     private final CommitLog commitLog;
     private final WriteGate gate;
+    private final ConfirmedFile confirmed;
     private final Runnable onWritten;
     private final ReentrantLock lock = new ReentrantLock();
     private final LogFollower follower; // guarded by lock
 
     /** @param onWritten called when the end of the log has moved */
-    public ReplicaLog(CommitLog commitLog, WriteGate gate, Runnable onWritten) {
+    public ReplicaLog(
+            CommitLog commitLog, WriteGate gate, ConfirmedFile confirmed, Runnable onWritten) {
+        this.confirmed = confirmed;
         this.commitLog = commitLog;
         this.gate = gate;
         this.onWritten = onWritten;
@@ -115,6 +118,11 @@ public final class ReplicaLog {
     }
 
     // ---- comparing logs
+
+    /** The part of the log that must not be truncated. */
+    public ConfirmedFile knownConfirmed() {
+        return confirmed;
+    }
 
     /** Start of the log. */
     public long firstOffset() {

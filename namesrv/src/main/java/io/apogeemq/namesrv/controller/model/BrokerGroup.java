@@ -22,6 +22,7 @@ import java.util.TreeSet;
  * @param master {@link #NO_BROKER} while there is none; else a member of the in-sync set
  * @param epoch number of the master's term; 0 if there was never a master
  * @param reason of the last election
+ * @param forcedEpoch the latest epoch whose election accepted a loss of confirmed messages; 0: none
  * @param inSync ids of the members that have every confirmed message
  * @param inSyncEpoch number of changes of the in-sync set
  */
@@ -33,6 +34,7 @@ public record BrokerGroup(
         long master,
         int epoch,
         ElectionReason reason,
+        int forcedEpoch,
         SortedSet<Long> inSync,
         int inSyncEpoch)
         implements JsonBody {
@@ -63,6 +65,7 @@ public record BrokerGroup(
                 NO_BROKER,
                 0,
                 ElectionReason.UNKNOWN,
+                0,
                 Collections.emptySortedSet(),
                 0);
     }
@@ -88,6 +91,7 @@ public record BrokerGroup(
                 master,
                 epoch,
                 reason,
+                forcedEpoch,
                 inSync,
                 inSyncEpoch);
     }
@@ -105,26 +109,56 @@ public record BrokerGroup(
                 ids.contains(master) ? NO_BROKER : master,
                 epoch,
                 reason,
+                forcedEpoch,
                 leftInSync,
                 isSetChanged ? inSyncEpoch + 1 : inSyncEpoch);
     }
 
     BrokerGroup withoutMaster() {
         return new BrokerGroup(
-                cluster, name, members, nextId, NO_BROKER, epoch, reason, inSync, inSyncEpoch);
+                cluster,
+                name,
+                members,
+                nextId,
+                NO_BROKER,
+                epoch,
+                reason,
+                forcedEpoch,
+                inSync,
+                inSyncEpoch);
     }
 
     BrokerGroup withMaster(long id, int newEpoch, ElectionReason why, SortedSet<Long> newInSync) {
         return new BrokerGroup(
-                cluster, name, members, nextId, id, newEpoch, why, newInSync, inSyncEpoch + 1);
+                cluster,
+                name,
+                members,
+                nextId,
+                id,
+                newEpoch,
+                why,
+                why.acceptsLoss() ? newEpoch : forcedEpoch,
+                newInSync,
+                inSyncEpoch + 1);
     }
 
     BrokerGroup withInSync(SortedSet<Long> newInSync) {
         return new BrokerGroup(
-                cluster, name, members, nextId, master, epoch, reason, newInSync, inSyncEpoch + 1);
+                cluster,
+                name,
+                members,
+                nextId,
+                master,
+                epoch,
+                reason,
+                forcedEpoch,
+                newInSync,
+                inSyncEpoch + 1);
     }
 
     public static BrokerGroup read(JsonObject in) {
+        int epoch = in.requireInt("epoch");
+        ElectionReason reason = ElectionReason.named(in.stringOr("electionReason", ""));
         return new BrokerGroup(
                 in.requireString("cluster"),
                 in.requireString("name"),
@@ -132,8 +166,9 @@ public record BrokerGroup(
                         in.requireObject("members").toMap(JsonValue::asLong, BrokerGroup::member)),
                 in.requireLong("nextId"),
                 in.requireLong("master"),
-                in.requireInt("epoch"),
-                ElectionReason.named(in.stringOr("electionReason", "")),
+                epoch,
+                reason,
+                in.intOr("forcedEpoch", reason.latestForcedEpoch(epoch)),
                 new TreeSet<>(in.arrayOrEmpty("inSync").toList(JsonValue::asLong)),
                 in.requireInt("inSyncEpoch"));
     }
@@ -149,6 +184,7 @@ public record BrokerGroup(
                 .member("cluster", cluster)
                 .memberUnlessEmpty("electionReason", reason.wireName())
                 .member("epoch", epoch)
+                .member("forcedEpoch", forcedEpoch)
                 .integers("inSync", inSync)
                 .member("inSyncEpoch", inSyncEpoch)
                 .member("master", master)

@@ -35,6 +35,16 @@ public enum ElectionReason {
         return this == UNKNOWN ? "" : name();
     }
 
+    /** Whether an operator has accepted that confirmed messages are lost, or may have. */
+    public boolean acceptsLoss() {
+        return this == FORCED || this == UNCLEAN || this == UNKNOWN;
+    }
+
+    /** The latest epoch that may have accepted a loss, if only the reason of this one is known. */
+    public int latestForcedEpoch(int epoch) {
+        return acceptsLoss() ? epoch : epoch - 1;
+    }
+
     /** For operators. */
     public String text() {
         return text;

@@ -11,13 +11,17 @@ import java.util.Objects;
  * NOTIFY_BROKER_ROLE_CHANGED (1008). Without a master its fields are absent.
  *
  * <p>Source: wire spec, requests-ha-controller, section 4.
+ *
+ * @param forcedEpoch the latest epoch whose election {@linkplain ElectionReason#acceptsLoss accepted a
+ *     loss}; 0: none
  */
 public record MasterHeader(
         long masterBrokerId,
         String masterAddress,
         int masterEpoch,
         int syncStateSetEpoch,
-        ElectionReason reason)
+        ElectionReason reason,
+        int forcedEpoch)
         implements CommandHeader {
 
     /** There is no master. */
@@ -25,19 +29,22 @@ public record MasterHeader(
 
     /** The header without a master. */
     public static final MasterHeader NONE =
-            new MasterHeader(NO_VALUE, "", NO_VALUE, NO_VALUE, ElectionReason.UNKNOWN);
+            new MasterHeader(NO_VALUE, "", NO_VALUE, NO_VALUE, ElectionReason.UNKNOWN, NO_VALUE);
 
     public MasterHeader {
         Objects.requireNonNull(masterAddress, "masterAddress");
     }
 
     public static MasterHeader read(HeaderFields in) {
+        int epoch = in.intOr("masterEpoch", NO_VALUE);
+        ElectionReason reason = ElectionReason.named(in.stringOr("electionReason", ""));
         return new MasterHeader(
                 in.longOr("masterBrokerId", NO_VALUE),
                 in.stringOr("masterAddress", ""),
-                in.intOr("masterEpoch", NO_VALUE),
+                epoch,
                 in.intOr("syncStateSetEpoch", NO_VALUE),
-                ElectionReason.named(in.stringOr("electionReason", "")));
+                reason,
+                in.intOr("forcedEpoch", reason.latestForcedEpoch(epoch)));
     }
 
     @Override
@@ -53,5 +60,8 @@ public record MasterHeader(
             out.put("syncStateSetEpoch", syncStateSetEpoch);
         }
         out.put("electionReason", WireText.orAbsent(reason.wireName()));
+        if (forcedEpoch != reason.latestForcedEpoch(masterEpoch)) {
+            out.put("forcedEpoch", forcedEpoch);
+        }
     }
 }

@@ -15,9 +15,16 @@ import java.util.Objects;
  * @param fileBytes size of the master's log files
  * @param haAddress where the master sends its log
  * @param ticket for one connection there, {@link #NO_TICKET} if the logs differ
+ * @param isSynchronous whether the master waits for its replicas before it confirms
  */
 public record AttachReplicaResponseHeader(
-        int shared, long logStart, long logEnd, int fileBytes, String haAddress, long ticket)
+        int shared,
+        long logStart,
+        long logEnd,
+        int fileBytes,
+        String haAddress,
+        long ticket,
+        boolean isSynchronous)
         implements CommandHeader {
 
     /** No record is shared, or none was sent. */
@@ -37,7 +44,8 @@ public record AttachReplicaResponseHeader(
                 in.requireLong("logEnd"),
                 in.requireInt("fileBytes"),
                 in.requireString("haAddress"),
-                in.requireLong("ticket"));
+                in.requireLong("ticket"),
+                in.booleanOr("synchronous", false));
     }
 
     @Override
@@ -48,5 +56,6 @@ public record AttachReplicaResponseHeader(
         out.put("fileBytes", fileBytes);
         out.put("haAddress", haAddress);
         out.put("ticket", ticket);
+        out.put("synchronous", isSynchronous);
     }
 }

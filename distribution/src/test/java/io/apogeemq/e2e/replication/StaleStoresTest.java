@@ -1,0 +1,137 @@
+package io.apogeemq.e2e.replication;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.apogeemq.admin.store.MqStore;
+import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.store.StoreFixture;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A member returns with a store that is older than those of the others. */
+class StaleStoresTest {
+    private static final String REFUSAL = "lacks confirmed messages";
+
+    @TempDir Path directory;
+    private BrokerGroup group;
+    private Traffic traffic;
+
+    @BeforeEach
+    void start() {
+        group = new BrokerGroup(directory);
+        traffic = new Traffic(group.nameServers());
+    }
+
+    @AfterEach
+    void stop() {
+        group.close();
+    }
+
+    @Test
+    void aSlaveKeepsWhatARestoredMasterLacksUntilItIsForced() throws Exception {
+        BrokerServer master = group.startMaster("a");
+        BrokerServer slave = group.startSlave("b", 1);
+        group.awaitMaster(master, 1);
+        traffic.send(0, 50);
+        group.stop("a");
+        copy("a", "restored");
+        group.awaitMaster(group.startMaster("a"), 1);
+        List<String> later = traffic.send(50, 40);
+        awaitMessages(slave, 90);
+        group.stop("a");
+        group.stop("b");
+
+        master = group.startMaster("restored");
+        slave = group.startSlave("b", 1);
+
+        awaitDecision(slave);
+        assertEquals(90, group.messages(slave, "Orders", 4));
+
+        group.stop("b");
+        Files.delete(store("b").resolve("confirmedOffset"));
+        slave = group.startSlave("b", 1);
+        group.awaitMaster(master, 1);
+        awaitMessages(slave, 50);
+        assertEquals(later, truncatedBodies("b"));
+    }
+
+    @Test
+    void anElectedMemberKeepsWhatARestoredOneLacks() throws Exception {
+        BrokerServer master = group.startElected("a");
+        group.awaitMaster(master, 0);
+        group.startElected("b");
+        group.awaitSuccessor(master);
+        traffic.send(0, 50);
+        group.stop("b");
+        copy("b", "restored");
+        group.startElected("b");
+        group.awaitSuccessor(master);
+        traffic.send(50, 40);
+        int end = (int) group.status(master).logEnd();
+        group.stop("a");
+        byte[] confirmed = Arrays.copyOf(group.log("a"), end);
+        group.stop("b");
+
+        group.startElected("restored");
+        BrokerServer healthy = group.startElected("a");
+
+        awaitDecision(healthy);
+        assertArrayEquals(confirmed, Arrays.copyOf(group.log("a"), end));
+    }
+
+    private void awaitDecision(BrokerServer member) {
+        await().atMost(Deadline.LONG)
+                .ignoreExceptions()
+                .until(
+                        () -> group.status(member),
+                        it ->
+                                it.isMaster()
+                                        || it.state().equals("following")
+                                        || it.state().contains(REFUSAL));
+    }
+
+    private void awaitMessages(BrokerServer member, long count) {
+        await().atMost(Deadline.LONG)
+                .ignoreExceptions()
+                .until(() -> group.messages(member, "Orders", 4) == count);
+    }
+
+    private Path store(String folder) {
+        return directory.resolve(folder).resolve("data/store");
+    }
+
+    private void copy(String folder, String to) throws IOException {
+        StoreFixture.copyTree(directory.resolve(folder), directory.resolve(to));
+    }
+
+    /** What {@code mqstore dump} prints of the only truncation, while the broker runs. */
+    private List<String> truncatedBodies(String folder) throws IOException {
+        List<Path> kept;
+        try (Stream<Path> all = Files.list(store(folder).resolve("truncated"))) {
+            kept = all.toList();
+        }
+        assertEquals(1, kept.size(), kept::toString);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+        int exitCode =
+                MqStore.run(
+                        new String[] {"dump", kept.get(0).toString(), "-t", "Orders"}, out, out);
+        String printed = bytes.toString(StandardCharsets.UTF_8);
+        assertEquals(0, exitCode, printed);
+        return printed.lines().map(it -> it.replaceAll(".*\"body\":\"(\\w+)\".*", "$1")).toList();
+    }
+}
