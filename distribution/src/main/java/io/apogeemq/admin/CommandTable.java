@@ -1,5 +1,6 @@
 package io.apogeemq.admin;
 
+import io.apogeemq.admin.backup.BackupCommand;
 import io.apogeemq.admin.bench.BenchCommand;
 import io.apogeemq.admin.cluster.BrokerStatus;
 import io.apogeemq.admin.cluster.CleanUp;
@@ -81,6 +82,7 @@ final class CommandTable {
                         BrokerStatus.ofSettings(),
                         UpdateBrokerConfig.command(),
                         StoreVerify.command(),
+                        BackupCommand.command(),
                         CleanUp.ofExpiredLog(),
                         CleanUp.ofExpiredQueues(),
                         SendMessage.command(),

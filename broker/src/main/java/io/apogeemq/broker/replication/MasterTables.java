@@ -67,7 +67,8 @@ public final class MasterTables {
 
     /** All tables, with the next offset of every queue: for a backup. */
     public ReplicaTables all() {
-        DataVersion none = DataVersion.NONE;
+        // Not NONE: a table that was never written has that version.
+        DataVersion none = DataVersion.NONE.next(-1, -1);
         return changedSince(new TableVersions(true, none, none, none, none), true);
     }
 

@@ -4,11 +4,10 @@ import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.ReadRate;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
-import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.output.TimeText;
-import io.apogeemq.common.config.ByteSize;
 import io.apogeemq.remoting.protocol.admin.VerifyFinding;
 import io.apogeemq.remoting.protocol.admin.VerifyStoreStatus;
 import java.io.PrintStream;
@@ -16,7 +15,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.commons.cli.Options;
@@ -26,8 +24,6 @@ import org.apache.commons.cli.Options;
  * the main thread.
  */
 public final class StoreVerify {
-    private static final String DEFAULT_RATE = "64m";
-
     private StoreVerify() {}
 
     public static Command command() {
@@ -37,12 +33,7 @@ public final class StoreVerify {
                 "verify the stores of running brokers: all records and derived files",
                 new Options()
                         .addOptionGroup(OptionTexts.brokerOrCluster())
-                        .addOption(
-                                OptionTexts.value(
-                                        "rate",
-                                        "maximum read rate per second (default: "
-                                                + DEFAULT_RATE
-                                                + ")"))
+                        .addOption(ReadRate.option())
                         .addOption(
                                 OptionTexts.flag(
                                         "s", "status", "only show the latest verification"))
@@ -76,20 +67,15 @@ public final class StoreVerify {
         if (call.arguments().has("status")) {
             return call.admin().cluster().storeVerifyStatus(address);
         }
-        long run = call.admin().cluster().startStoreVerify(address, rate(call)).run();
+        long run =
+                call.admin()
+                        .cluster()
+                        .startStoreVerify(address, ReadRate.bytesPerSecond(call.arguments()))
+                        .run();
         return call.await(
                 () -> call.admin().cluster().storeVerifyStatus(address),
                 status -> status.run() >= run && !status.running(),
                 status -> progress(address, status));
-    }
-
-    private static long rate(Invocation call) {
-        String text = call.arguments().text("rate").orElse(DEFAULT_RATE);
-        OptionalLong bytes = ByteSize.parse(text);
-        if (bytes.isEmpty() || bytes.getAsLong() <= 0) {
-            throw new UsageProblem("--rate '" + text + "' must be a size, e.g. 64m");
-        }
-        return bytes.getAsLong();
     }
 
     private static String progress(String address, VerifyStoreStatus now) {

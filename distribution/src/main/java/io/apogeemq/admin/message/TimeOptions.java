@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 import org.apache.commons.cli.Option;
 
 /** Options with a time. Threads: pure functions. */
-final class TimeOptions {
+public final class TimeOptions {
     private TimeOptions() {}
 
     /** The start of a time range. */
@@ -18,12 +18,12 @@ final class TimeOptions {
     }
 
     /** The end of a time range, inclusive. */
-    static Option until(String letter, String name) {
+    public static Option until(String letter, String name) {
         return OptionTexts.value(letter, name, "stored until: ms, now or yyyy-MM-dd#HH:mm:ss:SSS");
     }
 
     /** Milliseconds since 1970; empty if the option is absent. */
-    static OptionalLong millis(Arguments arguments, String option) {
+    public static OptionalLong millis(Arguments arguments, String option) {
         Optional<String> text = arguments.text(option);
         if (text.isEmpty()) {
             return OptionalLong.empty();

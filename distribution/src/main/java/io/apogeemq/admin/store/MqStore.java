@@ -8,17 +8,15 @@ import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.output.EscapingOutput;
 import io.apogeemq.store.StoreException;
-import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreInUse;
 import io.apogeemq.store.file.StoreLayout;
-import io.apogeemq.store.verify.ReadOnlyFiles;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.nio.file.FileSystemException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,7 +38,9 @@ public final class MqStore {
                     VerifyStore.command(),
                     RepairStore.command(),
                     RebuildStore.command(),
-                    DumpStore.command());
+                    DumpStore.command(),
+                    BackupCommands.restore(),
+                    BackupCommands.list());
 
     private final PrintStream out;
     private final PrintStream err;
@@ -98,11 +98,7 @@ public final class MqStore {
         try {
             Arguments arguments =
                     CommandLines.readWithWords(withCommonOptions(command.options()), words);
-            StoreLayout layout = layout(arguments);
-            StoreFiles files = command.changesFiles() ? StoreFiles.onDisk() : new ReadOnlyFiles();
-            try (StoreCall call = new StoreCall(arguments, files, layout, out, err)) {
-                return command.action().run(call);
-            }
+            return command.action().run(arguments, layout(arguments), out, err);
         } catch (UsageProblem e) {
             complain(command.name() + ": " + e.getMessage());
             return complain("see 'mqstore help " + command.name() + "'");
@@ -112,6 +108,8 @@ public final class MqStore {
                             + ": "
                             + e.getMessage()
                             + "; to verify a running broker use 'mqadmin storeVerify'");
+        } catch (FileSystemException e) { // its message may be only the path
+            return failed(command, e.toString(), e, isVerbose);
         } catch (IOException | StoreException | CommandFailed e) {
             return failed(command, e.getMessage(), e, isVerbose);
         } catch (RuntimeException e) { // the boundary of the program
@@ -147,14 +145,6 @@ public final class MqStore {
                             .text("commitLogDir")
                             .map(Path::of)
                             .orElseGet(() -> root.resolve("commitlog"));
-            if (!Files.isDirectory(log)) {
-                throw new UsageProblem(
-                        "'"
-                                + root
-                                + "' is not a store: there is no directory '"
-                                + log
-                                + "'; use --commitLogDir if the log is elsewhere");
-            }
             return new StoreLayout(root, log);
         } catch (InvalidPathException e) {
             throw new UsageProblem("'" + e.getInput() + "' is not a valid path");
@@ -163,14 +153,6 @@ public final class MqStore {
 
     private static Options withCommonOptions(Options own) {
         Options options = new Options().addOptions(own);
-        options.addOption(
-                OptionTexts.value(
-                        "commitLogDir",
-                        "directory of the log if outside DIR (storePathCommitLog)"));
-        options.addOption(
-                OptionTexts.value("logFileSize", "size of a log file (default: detected)"));
-        options.addOption(
-                OptionTexts.value("queueFileSize", "size of a queue file (default: detected)"));
         options.addOption(
                 Option.builder().longOpt("verbose").desc("show the trace of an error").get());
         options.addOption(OptionTexts.flag("h", "help", "show this help"));

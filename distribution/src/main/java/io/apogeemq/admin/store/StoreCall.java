@@ -1,6 +1,7 @@
 package io.apogeemq.admin.store;
 
 import io.apogeemq.admin.Arguments;
+import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.common.config.ByteSize;
 import io.apogeemq.store.StoreConfig;
@@ -10,7 +11,10 @@ import io.apogeemq.store.verify.StoreSizes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.util.OptionalLong;
+import org.apache.commons.cli.Option;
+import org.apache.commons.cli.Options;
 
 /**
  * One run of a command: its locked store and its output.
@@ -34,6 +38,14 @@ final class StoreCall implements AutoCloseable {
             PrintStream out,
             PrintStream err)
             throws IOException {
+        if (!Files.isDirectory(layout.commitLogDir())) {
+            throw new UsageProblem(
+                    "'"
+                            + layout.rootDir()
+                            + "' is not a store: there is no directory '"
+                            + layout.commitLogDir()
+                            + "'; use --commitLogDir if the log is elsewhere");
+        }
         this.arguments = arguments;
         this.files = files;
         this.layout = layout;
@@ -51,6 +63,23 @@ final class StoreCall implements AutoCloseable {
                 new StoreSizes(
                         bytesOr(arguments, "logFileSize", found.logFileBytes()),
                         (int) bytesOr(arguments, "queueFileSize", found.queueFileBytes()));
+    }
+
+    /** Adds the options that describe an existing store. */
+    static Options withOptions(Options own) {
+        return new Options()
+                .addOptions(own)
+                .addOption(logDirOption())
+                .addOption(
+                        OptionTexts.value("logFileSize", "size of a log file (default: detected)"))
+                .addOption(
+                        OptionTexts.value(
+                                "queueFileSize", "size of a queue file (default: detected)"));
+    }
+
+    static Option logDirOption() {
+        return OptionTexts.value(
+                "commitLogDir", "directory of the log if outside DIR (storePathCommitLog)");
     }
 
     Arguments arguments() {

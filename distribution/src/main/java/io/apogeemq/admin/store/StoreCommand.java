@@ -1,6 +1,11 @@
 package io.apogeemq.admin.store;
 
+import io.apogeemq.admin.Arguments;
+import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.file.StoreLayout;
+import io.apogeemq.store.verify.ReadOnlyFiles;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.util.List;
 import org.apache.commons.cli.Options;
 
@@ -12,20 +17,52 @@ import org.apache.commons.cli.Options;
  * @param name the name on the command line
  * @param purpose a short description that starts with a verb
  * @param options command-specific options; the common ones are added
- * @param changesFiles whether it may change files; otherwise writing is prevented
  * @param examples command lines without the program's name
  */
 record StoreCommand(
         String name,
         String purpose,
         Options options,
-        boolean changesFiles,
         List<String> examples,
-        Action action) {
+        DirectoryAction action) {
+
+    /** The action of a command on a directory that need not be a store. */
+    interface DirectoryAction {
+
+        /** Returns the exit code. */
+        int run(Arguments arguments, StoreLayout layout, PrintStream out, PrintStream err)
+                throws IOException;
+    }
 
     /** The action of a command, run while the store is locked. */
     interface Action {
+
         /** Returns the exit code. */
         int run(StoreCall call) throws IOException;
+    }
+
+    /**
+     * A command for an existing store.
+     *
+     * @param changesFiles whether it may change files; otherwise writing is prevented
+     */
+    StoreCommand(
+            String name,
+            String purpose,
+            Options options,
+            boolean changesFiles,
+            List<String> examples,
+            Action action) {
+        this(
+                name,
+                purpose,
+                StoreCall.withOptions(options),
+                examples,
+                (arguments, layout, out, err) -> {
+                    StoreFiles files = changesFiles ? StoreFiles.onDisk() : new ReadOnlyFiles();
+                    try (StoreCall call = new StoreCall(arguments, files, layout, out, err)) {
+                        return action.run(call);
+                    }
+                });
     }
 }

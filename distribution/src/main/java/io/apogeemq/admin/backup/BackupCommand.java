@@ -1,0 +1,176 @@
+package io.apogeemq.admin.backup;
+
+import io.apogeemq.admin.Arguments;
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.ReadRate;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.output.TimeText;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonOut;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.commons.cli.Options;
+
+/** The command that backs up running masters, each into a folder of its name. */
+public final class BackupCommand {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private record Taken(Path folder, Manifest backup, long copiedBytes) implements JsonBody {
+
+        @Override
+        public void write(JsonOut out) {
+            out.beginObject()
+                    .member("folder", folder.toString())
+                    .member("backup", backup.number())
+                    .member("timestamp", backup.millis())
+                    .member("logStart", backup.logStart())
+                    .member("logEnd", backup.logEnd())
+                    .member("copiedBytes", copiedBytes)
+                    .endObject();
+        }
+
+        String text() {
+            return String.format(
+                    Locale.ROOT,
+                    "%s: backup %d of %s has %d bytes of log, %d of them copied",
+                    folder,
+                    backup.number(),
+                    TimeText.seconds(backup.millis()),
+                    backup.logEnd() - backup.logStart(),
+                    copiedBytes);
+        }
+    }
+
+    private BackupCommand() {}
+
+    public static Command command() {
+        return new Command(
+                Subject.CLUSTER,
+                "backup",
+                "copy what is new on running masters into a folder, for mqstore restore",
+                new Options()
+                        .addOptionGroup(OptionTexts.brokerOrCluster())
+                        .addOption(
+                                OptionTexts.required("d", "dir", "gets one folder per broker name"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "keep",
+                                        "delete all but so many backups (default: keep all)"))
+                        .addOption(ReadRate.option())
+                        .addOption(
+                                OptionTexts.flag(
+                                        "v",
+                                        "verify",
+                                        "read what was copied before, and fetch damaged parts again")),
+                List.of(
+                        "-c DefaultCluster -d /mnt/backups --keep 168",
+                        "-b 192.0.2.1:10911 -d /mnt/backups --verify"),
+                BackupCommand::run);
+    }
+
+    private static void run(Invocation call) {
+        Arguments arguments = call.arguments();
+        Path parent = Path.of(arguments.require("dir"));
+        var choices =
+                new BackupRun.Choices(
+                        arguments.intOr("keep", Integer.MAX_VALUE, 1, Integer.MAX_VALUE),
+                        arguments.has("verify"),
+                        ReadRate.bytesPerSecond(arguments),
+                        BackupRun.CHUNK_BYTES);
+        Map<String, Taken> taken = new TreeMap<>();
+        Map<String, String> failures = new TreeMap<>();
+        for (String target : targets(call)) {
+            try {
+                taken.put(target, take(call, target, parent, choices));
+                call.line(taken.get(target).text());
+            } catch (FileSystemException e) { // its message is only the path
+                failures.put(target, e.toString());
+            } catch (IOException | MqException | CommandFailed e) {
+                failures.put(target, e.getMessage());
+            }
+        }
+        call.answer(
+                json ->
+                        json.beginObject()
+                                .objectsByName("brokers", taken)
+                                .texts("failed", failures)
+                                .endObject(),
+                out -> {});
+        if (!failures.isEmpty()) {
+            throw new CommandFailed(
+                    failures.entrySet().stream()
+                            .map(it -> it.getKey() + ": " + it.getValue())
+                            .collect(Collectors.joining("; ")));
+        }
+    }
+
+    /** One address, or broker names: also those without a master, which must not go unnoticed. */
+    private static List<String> targets(Invocation call) {
+        return call.arguments()
+                .text("brokerAddr")
+                .map(List::of)
+                .orElseGet(() -> members(call).map(BrokerNode::brokerName).distinct().toList());
+    }
+
+    private static Stream<BrokerNode> members(Invocation call) {
+        return call.admin().cluster().brokers(call.arguments().require("clusterName")).stream();
+    }
+
+    private static String masterOf(Invocation call, String brokerName) {
+        return members(call)
+                .filter(node -> node.isMaster() && node.brokerName().equals(brokerName))
+                .findFirst()
+                .orElseThrow(() -> new CommandFailed("it has no master; try again when it has one"))
+                .address();
+    }
+
+    private static Taken take(
+            Invocation call, String target, Path parent, BackupRun.Choices choices)
+            throws IOException {
+        String address = call.arguments().has("brokerAddr") ? target : masterOf(call, target);
+        Map<String, String> config = call.admin().cluster().brokerConfig(address);
+        Path folder = parent.resolve(folderName(config.getOrDefault(Manifest.BROKER_NAME, "")));
+        BackupRun run =
+                new BackupRun(
+                        new BackupFolder(folder),
+                        brokerAt(call.admin(), address),
+                        config,
+                        choices,
+                        text -> call.warn(target + ": " + text));
+        return new Taken(folder, run.run(), run.copiedBytes());
+    }
+
+    /** Whatever a broker calls itself, its folder is right below the given one. */
+    static String folderName(String brokerName) {
+        return URLEncoder.encode(brokerName, StandardCharsets.UTF_8).replaceFirst("^\\.|^$", "%2E");
+    }
+
+    static BackupSession.Broker brokerAt(AdminClient admin, String address) {
+        return request -> {
+            try {
+                return admin.connections().call(address, request, TIMEOUT).join();
+            } catch (CompletionException e) {
+                throw new IOException(
+                        e.getCause().getMessage() + "; run the backup again, it continues", e);
+            }
+        };
+    }
+}

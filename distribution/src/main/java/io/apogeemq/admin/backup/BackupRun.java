@@ -1,0 +1,219 @@
+package io.apogeemq.admin.backup;
+
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.common.message.RecordLayout;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Takes one backup. It fetches only the chunks that the folder lacks. If a failover or a restore has replaced the end of the log, new chunks are added beside the old ones, so earlier backups stay whole.
+ */
+final class BackupRun {
+
+    /** The most that an interruption wastes. */
+    static final int CHUNK_BYTES = 64 << 20;
+
+    private static final int MAX_SESSIONS = 5;
+
+    /**
+     * @param keptCount how many backups the folder keeps
+     * @param verifies whether chunks that the folder has already are read
+     */
+    record Choices(int keptCount, boolean verifies, long bytesPerSecond, int chunkBytes) {}
+
+    private final BackupFolder folder;
+    private final BackupSession.Broker broker;
+    private final Map<String, String> settings = new TreeMap<>();
+    private final Choices choices;
+    private final Consumer<String> warnings;
+    private long copiedBytes;
+
+    BackupRun(
+            BackupFolder folder,
+            BackupSession.Broker broker,
+            Map<String, String> brokerConfig,
+            Choices choices,
+            Consumer<String> warnings) {
+        this.folder = folder;
+        this.broker = broker;
+        this.choices = choices;
+        this.warnings = warnings;
+        settings.putAll(brokerConfig);
+        settings.keySet().retainAll(Manifest.SETTINGS);
+    }
+
+    Manifest run() throws IOException {
+        Closeable lock = folder.lock();
+        try (lock) {
+            Optional<Manifest> previous = previous();
+            previous.ifPresent(this::requireSameNames);
+            for (int i = 0; i < MAX_SESSIONS; i++) {
+                try {
+                    Manifest backup =
+                            take(new BackupSession(broker, choices.bytesPerSecond), previous);
+                    previous.ifPresent(it -> warnOfBreak(it, backup));
+                    folder.prune(choices.keptCount);
+                    return backup;
+                } catch (BackupSession.Expired e) {
+                    warnings.accept(e.getMessage() + ", continuing with what the broker has");
+                }
+            }
+            throw new CommandFailed("the log expires faster than it is copied; raise --rate");
+        }
+    }
+
+    /** Bytes of the log that were fetched. */
+    long copiedBytes() {
+        return copiedBytes;
+    }
+
+    private Optional<Manifest> previous() throws IOException {
+        for (int number : folder.numbers().descendingSet()) {
+            try {
+                return Optional.of(folder.manifest(number));
+            } catch (DamagedBackup e) {
+                warnings.accept(e.getMessage() + ": that backup can't be restored");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void requireSameNames(Manifest previous) {
+        for (String key : List.of(Manifest.CLUSTER_NAME, Manifest.BROKER_NAME)) {
+            String saved = previous.settings().get(key);
+            if (!saved.equals(settings.get(key))) {
+                throw new CommandFailed(
+                        "'"
+                                + folder.directory()
+                                + "' has backups of "
+                                + key
+                                + " '"
+                                + saved
+                                + "', not '"
+                                + settings.get(key)
+                                + "': use another folder");
+            }
+        }
+    }
+
+    private Manifest take(BackupSession session, Optional<Manifest> previous) throws IOException {
+        List<Chunk> saved = previous.map(Manifest::chunks).orElse(List.of());
+        List<Chunk> chunks = shared(session, saved);
+        if (chunks.isEmpty() && !saved.isEmpty()) {
+            requireSameLog(session, previous.orElseThrow());
+        }
+        byte[] tables = session.packedTables();
+        for (int i = 0; i < chunks.size(); i++) {
+            chunks.set(i, repaired(session, chunks.get(i)));
+        }
+        Map<Long, List<Chunk>> byStart =
+                folder.chunks().stream().collect(Collectors.groupingBy(Chunk::from));
+        long at = chunks.isEmpty() ? session.logStart() : chunks.get(chunks.size() - 1).to();
+        while (at < session.logEnd()) {
+            Chunk next = next(session, at, byStart.getOrDefault(at, List.of()));
+            chunks.add(next);
+            at = next.to();
+        }
+        int number = folder.numbers().isEmpty() ? 1 : folder.numbers().last() + 1;
+        Manifest backup =
+                new Manifest(
+                        number,
+                        session.millis(),
+                        settings,
+                        session.logStart(),
+                        session.logEnd(),
+                        BackupFolder.crcOf(tables),
+                        chunks);
+        folder.commit(backup, tables);
+        return backup;
+    }
+
+    /** The saved chunks with which the broker's log begins. Two logs that share a record are equal before it. */
+    private static List<Chunk> shared(BackupSession session, List<Chunk> saved) throws IOException {
+        List<Chunk> shared =
+                new ArrayList<>(
+                        saved.stream()
+                                .dropWhile(chunk -> chunk.from() != session.logStart())
+                                .toList());
+        while (!shared.isEmpty() && !session.has(shared.get(shared.size() - 1))) {
+            shared.remove(shared.size() - 1);
+        }
+        return shared;
+    }
+
+    /** Otherwise backups of a broker that has lost its store would push the good ones out. */
+    private void requireSameLog(BackupSession session, Manifest previous) throws IOException {
+        if (session.logStart() >= previous.logEnd()) {
+            return; // nothing is left to compare
+        }
+        for (Chunk chunk : folder.chunks()) {
+            // The header of a record has its offset, its times and the checksum of its body.
+            if (session.has(chunk.from(), folder.head(chunk, RecordLayout.MIN_RECORD_BYTES))) {
+                return;
+            }
+        }
+        throw new CommandFailed(
+                "the broker has none of the messages in '"
+                        + folder.directory()
+                        + "': if it has lost its store, restore it; otherwise use another folder");
+    }
+
+    private Chunk next(BackupSession session, long from, List<Chunk> candidates)
+            throws IOException {
+        for (Chunk chunk : candidates) {
+            if (session.has(chunk)) {
+                return repaired(session, chunk);
+            }
+        }
+        long to = session.fileEnd(from);
+        if (to - from > choices.chunkBytes) {
+            long boundary = session.lastRecord(from, from + choices.chunkBytes).to();
+            to = boundary > from ? boundary : to;
+        }
+        return fetch(session, from, to);
+    }
+
+    /** The same range gives the same file, which repairs earlier backups too. */
+    private Chunk repaired(BackupSession session, Chunk chunk) throws IOException {
+        Optional<String> damage = folder.damage(chunk, choices.verifies);
+        if (damage.isEmpty()) {
+            return chunk;
+        }
+        warnings.accept(damage.get() + ", fetching it again");
+        return fetch(session, chunk.from(), chunk.to());
+    }
+
+    private Chunk fetch(BackupSession session, long from, long to) throws IOException {
+        Chunk chunk =
+                folder.addChunk(
+                        from,
+                        to,
+                        session.lastRecord(from, to).crc32(),
+                        sink -> session.readLog(from, to, sink));
+        copiedBytes += chunk.bytes();
+        return chunk;
+    }
+
+    private void warnOfBreak(Manifest previous, Manifest backup) {
+        long gapBytes = backup.logStart() - previous.logEnd();
+        if (gapBytes > 0) {
+            warnings.accept(
+                    gapBytes
+                            + " bytes of the log have expired since backup "
+                            + previous.number()
+                            + " and are in no backup; take backups more often");
+        } else if (gapBytes < 0 && !backup.continues(previous)) {
+            warnings.accept(
+                    "the broker lacks the last messages of backup "
+                            + previous.number()
+                            + ", as after a restore or a failover; that backup keeps them");
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package io.apogeemq.admin.backup;
+
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.output.TimeText;
+import io.apogeemq.broker.BrokerConfig;
+import io.apogeemq.broker.backup.RestoreMarker;
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.checkpoint.QueueRegistry;
+import io.apogeemq.store.dispatch.ArrivalListener;
+import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.file.StoreLayout;
+import io.apogeemq.store.verify.StoreRepair;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Makes a new store of a backup. If that fails, nothing of the store is left. */
+public final class Restore {
+
+    private final StoreFiles files = StoreFiles.onDisk();
+    private final BackupFolder folder;
+    private final StoreLayout layout;
+    private final Path marker;
+    private final PrintStream out;
+
+    /** @param layout its directories must be empty or absent */
+    public Restore(BackupFolder folder, StoreLayout layout, PrintStream out) {
+        this.folder = folder;
+        this.layout =
+                new StoreLayout(
+                        layout.rootDir().toAbsolutePath().normalize(),
+                        layout.commitLogDir().toAbsolutePath().normalize());
+        this.marker = RestoreMarker.in(this.layout.rootDir());
+        this.out = out;
+    }
+
+    /**
+     * @param number of the backup; by default the newest, or the first after the time
+     * @param until messages with a later store time are left out
+     * @return false if the broker's log had damage already when it was copied
+     */
+    public boolean run(OptionalInt number, OptionalLong until) throws IOException {
+        try {
+            return run(RestorePoint.find(folder, number, until));
+        } catch (DamagedBackup e) {
+            throw new IOException(
+                    e.getMessage()
+                            + "; find a whole backup with 'mqstore backups --verify', and name it with --backup",
+                    e);
+        }
+    }
+
+    private boolean run(RestorePoint point) throws IOException {
+        List<Path> found = contents();
+        if (!found.isEmpty()) {
+            throw new CommandFailed(
+                    "'"
+                            + found.get(0).getParent()
+                            + "' is not empty: move it away, or name another directory");
+        }
+        RestoredTables tables = new RestoredTables(folder, point);
+        files.createDirectories(layout.rootDir());
+        files.createDirectories(layout.commitLogDir());
+        Files.createFile(marker); // fails for the second of two restores
+        files.forceDirectory(layout.rootDir());
+        long damagedBytes;
+        try {
+            damagedBytes = write(point, tables);
+        } catch (IOException | RuntimeException e) {
+            removeAll();
+            throw e;
+        }
+        files.delete(marker);
+        files.forceDirectory(layout.rootDir());
+        report(point, damagedBytes);
+        return damagedBytes == 0;
+    }
+
+    /** What is in both directories, each of which may be the root of a file system. */
+    private List<Path> contents() throws IOException {
+        List<Path> found = new ArrayList<>();
+        for (Path directory : List.of(layout.rootDir(), layout.commitLogDir())) {
+            if (Files.exists(directory)) {
+                try (Stream<Path> entries = Files.list(directory)) {
+                    entries.forEach(found::add);
+                }
+            }
+        }
+        found.removeIf(path -> path.endsWith("lost+found") || path.equals(layout.commitLogDir()));
+        return found;
+    }
+
+    private void removeAll() throws IOException {
+        for (Path path : contents()) {
+            if (Files.isDirectory(path)) {
+                StoreRepair.deleteTree(files, path);
+            } else if (!path.equals(marker)) {
+                files.delete(path);
+            }
+        }
+        files.delete(marker);
+    }
+
+    /** Returns the number of damaged bytes in the log. */
+    private long write(RestorePoint point, RestoredTables tables) throws IOException {
+        BrokerConfig config = config(point.after());
+        long logEnd = new RestoredLog(files, config.store(), point).write(folder);
+        if (point.before().isEmpty() && logEnd == point.logStart()) {
+            throw new CommandFailed(
+                    "backup "
+                            + point.after().number()
+                            + " has no message from before "
+                            + TimeText.millis(point.millis())
+                            + ": choose a later time, or an earlier backup without --until");
+        }
+        new QueueRegistry(files, layout.queuesFile())
+                .write(new QueueRegistry.Content(0, "", List.of(), tables.deletions(logEnd)));
+        long damagedBytes;
+        try (MessageStore store =
+                MessageStore.open(config.store(), ArrivalListener.NONE, Clock.SYSTEM)) {
+            tables.write(store, config.configDir());
+            damagedBytes =
+                    store.damage().skippedBytes() + Math.max(0, logEnd - store.offsets().max());
+        }
+        if (files.exists(layout.abortFile())) {
+            throw new IOException("the queues of the store can't be written, check the disk");
+        }
+        // A promoted slave creates topics that only the log has, and redirects consumers that are
+        // ahead of it.
+        files.createMarker(config.configDir().resolve("isSlave"));
+        return damagedBytes;
+    }
+
+    private BrokerConfig config(Manifest backup) {
+        List<String> words = settings(backup);
+        words.add("storePathRootDir=" + layout.rootDir());
+        words.add("storePathCommitLog=" + layout.commitLogDir());
+        words.add("brokerIP1=127.0.0.1"); // unused, but otherwise looked up
+        return BrokerConfig.of(
+                BrokerConfigKeys.SCHEMA.resolver().words(words).resolve(),
+                Optional.empty(),
+                layout.rootDir());
+    }
+
+    private static List<String> settings(Manifest backup) {
+        return Manifest.SETTINGS.stream()
+                .filter(backup.settings()::containsKey)
+                .map(key -> key + "=" + backup.settings().get(key))
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    private void report(RestorePoint point, long damagedBytes) {
+        Manifest ofOffsets = point.before().orElse(point.after());
+        out.println("restored " + layout.rootDir());
+        out.println(
+                "messages up to "
+                        + TimeText.millis(point.millis())
+                        + ", from backup "
+                        + point.after().number());
+        out.println(
+                "consumer offsets of "
+                        + TimeText.millis(ofOffsets.millis())
+                        + ", from backup "
+                        + ofOffsets.number());
+        out.println("start the broker with these settings:");
+        settings(point.after()).forEach(setting -> out.println("  " + setting));
+        if (damagedBytes > 0) {
+            out.println(
+                    damagedBytes
+                            + " bytes of the log were damaged on the broker; see 'mqstore verify'");
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.apogeemq.admin.backup;
+
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.output.TimeText;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * A time to restore, and the backups around it. For the time of a backup both are that one.
+ *
+ * @param before the newest backup up to that time whose log {@code after} continues
+ * @param after has the log up to that time
+ */
+record RestorePoint(long millis, Optional<Manifest> before, Manifest after) {
+
+    /** @param number of the backup; by default the newest, or the first after the time */
+    static RestorePoint find(BackupFolder folder, OptionalInt number, OptionalLong until)
+            throws IOException {
+        NavigableSet<Integer> numbers = folder.numbers();
+        int wanted = number.orElse(numbers.last());
+        if (!numbers.contains(wanted)) {
+            throw new CommandFailed(
+                    "there is no backup '" + wanted + "'; 'mqstore backups' lists them");
+        }
+        if (until.isEmpty()) {
+            Manifest backup = folder.manifest(wanted);
+            return new RestorePoint(backup.millis(), Optional.of(backup), backup);
+        }
+        long millis = until.getAsLong();
+        Manifest after =
+                first(
+                                folder,
+                                number.isPresent() ? Set.of(wanted) : numbers,
+                                it -> it.millis() >= millis)
+                        .orElseThrow(
+                                () ->
+                                        new CommandFailed(
+                                                "no backup reaches "
+                                                        + TimeText.millis(millis)
+                                                        + ": take another one, or leave out --until"));
+        return new RestorePoint(
+                millis,
+                first(
+                        folder,
+                        numbers.headSet(after.number(), true).descendingSet(),
+                        it -> it.millis() <= millis && after.continues(it)),
+                after);
+    }
+
+    private static Optional<Manifest> first(
+            BackupFolder folder, Set<Integer> numbers, Predicate<Manifest> fits)
+            throws IOException {
+        for (int number : numbers) {
+            Optional<Manifest> found = folder.intactManifest(number).filter(fits);
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Whether this is the time of a backup. */
+    boolean isExact() {
+        return before.equals(Optional.of(after));
+    }
+
+    long logStart() {
+        return before.orElse(after).logStart();
+    }
+
+    /** Records from this physical offset on may be too new. */
+    long certainBelow() {
+        return before.map(Manifest::logEnd).orElse(after.logStart());
+    }
+
+    /** The log of both backups: the earlier tables may need what has expired since. */
+    List<Chunk> chunks() {
+        List<Chunk> all = new ArrayList<>(before.map(Manifest::chunks).orElse(List.of()));
+        after.chunks().stream().filter(chunk -> chunk.from() >= certainBelow()).forEach(all::add);
+        return all;
+    }
+}

@@ -1,0 +1,158 @@
+package io.apogeemq.admin.backup;
+
+import io.apogeemq.broker.delay.TimerProgress;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.io.AtomicFile;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
+import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
+import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
+import io.apogeemq.remoting.protocol.replica.ReplicaTables;
+import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.checkpoint.QueueRegistry;
+import io.apogeemq.store.replica.NextOffset;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The tables for a restored log, from the backups before and after its end.
+ *
+ * <p>Progress comes from the backup before, so it counts nothing that the log lacks; the broker finds later deliveries by their copies in the log. Without such a backup it finds all of them that way. The backup after adds the topics and groups that were created in between.
+ */
+final class RestoredTables {
+
+    private static final String TRANSACTION_GROUP = "@CID_RMQ_SYS_TRANS";
+
+    private final Optional<ReplicaTables> before;
+    private final ReplicaTables after;
+    private final ReplicaTables base;
+
+    RestoredTables(BackupFolder folder, RestorePoint point) throws IOException {
+        this.base = folder.tables(point.before().orElse(point.after()));
+        this.before = point.before().map(backup -> base);
+        this.after = before.isEmpty() || point.isExact() ? base : folder.tables(point.after());
+    }
+
+    /** A deletion has no time: it counts if the backup before has it, or a restored record follows it. */
+    List<QueueRegistry.Deleted> deletions(long logEnd) {
+        Map<String, Long> deleted = new TreeMap<>(after.deletedTopics());
+        deleted.values().removeIf(below -> below >= logEnd);
+        before.ifPresent(tables -> tables.deletedTopics().forEach(deleted::putIfAbsent));
+        return deleted.entrySet().stream()
+                .map(it -> new QueueRegistry.Deleted(it.getKey(), it.getValue()))
+                .toList();
+    }
+
+    /** @param store open, with the queues of the restored log */
+    void write(MessageStore store, Path configDir) throws IOException {
+        store.smallFiles().createDirectories(configDir);
+        if (before.isPresent() || base.logStart() > 0) {
+            store.raiseNextOffsets(emptyQueues(store));
+        }
+        Set<String> gone = goneTopics(store);
+        write(configDir.resolve("topics.json"), topics(store, gone));
+        write(configDir.resolve("subscriptionGroup.json"), groups());
+        write(configDir.resolve("consumerOffset.json"), offsets(store, gone));
+        Optional<DelayOffsetTable> delays = before.flatMap(ReplicaTables::delayOffsets);
+        if (delays.isPresent()) {
+            write(configDir.resolve("delayOffset.json"), delays.get());
+        }
+        if (before.isPresent()) {
+            new TimerProgress(store).copy(base.timers(), base.logEnd());
+        }
+    }
+
+    private static void write(Path file, JsonBody table) throws IOException {
+        new AtomicFile(file).replace(table.toJson());
+    }
+
+    private List<NextOffset> emptyQueues(MessageStore store) {
+        List<NextOffset> empty = new ArrayList<>();
+        base.nextOffsets()
+                .forEach(
+                        (topic, queues) ->
+                                queues.forEach(
+                                        (id, next) -> empty.add(new NextOffset(topic, id, next))));
+        empty.removeIf(queue -> store.hasQueue(queue.topic(), queue.queueId()));
+        return empty;
+    }
+
+    /** Those that were deleted between the backup before and the end of the log. */
+    private Set<String> goneTopics(MessageStore store) {
+        Map<String, Long> deleted = new HashMap<>(store.deletedTopics());
+        deleted.entrySet().removeAll(base.deletedTopics().entrySet());
+        return deleted.keySet();
+    }
+
+    private TopicConfigTable topics(MessageStore store, Set<String> gone) {
+        TopicConfigTable table = base.topics().orElseThrow();
+        Map<String, Integer> queueCounts = store.queueCounts();
+        Map<String, TopicConfig> topics = new TreeMap<>(table.topics());
+        topics.keySet().removeAll(gone);
+        for (TopicConfig later : after.topics().orElseThrow().topics().values()) {
+            TopicConfig earlier = topics.get(later.topicName());
+            int needed =
+                    Math.min(later.readQueueNums(), queueCounts.getOrDefault(later.topicName(), 0));
+            if (earlier == null || earlier.readQueueNums() < needed) {
+                topics.put(later.topicName(), later);
+            }
+        }
+        return new TopicConfigTable(
+                table.dataVersion(), topics, table.mappingDataVersion(), table.mappings());
+    }
+
+    private SubscriptionGroupTable groups() {
+        SubscriptionGroupTable table = base.groups().orElseThrow();
+        Map<String, SubscriptionGroupConfig> groups = new TreeMap<>(table.groups());
+        after.groups().orElseThrow().groups().forEach(groups::putIfAbsent);
+        return new SubscriptionGroupTable(table.dataVersion(), groups, table.forbiddenTable());
+    }
+
+    private ConsumerOffsetTable offsets(MessageStore store, Set<String> gone) {
+        ConsumerOffsetTable table = base.consumerOffsets().orElseThrow();
+        Map<String, SortedMap<Integer, Long>> rows = new HashMap<>();
+        // A group that has begun in between must not begin again at the end.
+        after.consumerOffsets()
+                .orElseThrow()
+                .offsetTable()
+                .forEach(
+                        (key, later) -> {
+                            SortedMap<Integer, Long> row =
+                                    rows.computeIfAbsent(key, k -> new TreeMap<>());
+                            later.keySet()
+                                    .forEach(id -> row.put(id, store.minOffset(topicOf(key), id)));
+                        });
+        table.offsetTable()
+                .forEach(
+                        (key, saved) -> {
+                            String topic = topicOf(key);
+                            boolean countsLaterEnds =
+                                    before.isEmpty() && key.endsWith(TRANSACTION_GROUP);
+                            if (!gone.contains(topic) && !countsLaterEnds) {
+                                SortedMap<Integer, Long> row =
+                                        rows.computeIfAbsent(key, k -> new TreeMap<>());
+                                saved.forEach(
+                                        (id, at) ->
+                                                row.put(
+                                                        id,
+                                                        Math.min(at, store.nextOffset(topic, id))));
+                            }
+                        });
+        return new ConsumerOffsetTable(table.dataVersion(), rows, table.restartedGroups());
+    }
+
+    /** Of a key "topic@group". */
+    private static String topicOf(String key) {
+        return key.split("@", 2)[0];
+    }
+}

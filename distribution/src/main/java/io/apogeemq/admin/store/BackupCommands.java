@@ -1,0 +1,77 @@
+package io.apogeemq.admin.store;
+
+import io.apogeemq.admin.Arguments;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.backup.BackupFolder;
+import io.apogeemq.admin.backup.BackupList;
+import io.apogeemq.admin.backup.Restore;
+import io.apogeemq.admin.message.TimeOptions;
+import io.apogeemq.store.file.StoreLayout;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.apache.commons.cli.Options;
+
+/** The commands that read a folder of {@code mqadmin backup}. Threads: the main thread. */
+final class BackupCommands {
+
+    private BackupCommands() {}
+
+    static StoreCommand restore() {
+        return new StoreCommand(
+                "restore",
+                "make a new store of a backup, also up to a point in time",
+                new Options()
+                        .addOption(
+                                OptionTexts.required(
+                                        "f", "from", "the folder with the broker's backups"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "b",
+                                        "backup",
+                                        "number of the backup (default: the newest)"))
+                        .addOption(TimeOptions.until("u", "until"))
+                        .addOption(StoreCall.logDirOption()),
+                List.of(
+                        "restore /var/lib/apogeemq/store --from /mnt/backups/broker-a",
+                        "restore /mnt/copy/store --from /mnt/backups/broker-a --until 2026-01-31#14:05:00:000"),
+                BackupCommands::runRestore);
+    }
+
+    static StoreCommand list() {
+        return new StoreCommand(
+                "backups",
+                "list and check the backups in the folder DIR",
+                new Options()
+                        .addOption(
+                                OptionTexts.flag(
+                                        "v", "verify", "read every byte, not only the lengths")),
+                List.of("backups /mnt/backups/broker-a", "backups /mnt/backups/broker-a --verify"),
+                BackupCommands::runList);
+    }
+
+    private static int runRestore(
+            Arguments arguments, StoreLayout layout, PrintStream out, PrintStream err)
+            throws IOException {
+        OptionalInt number =
+                arguments.has("backup")
+                        ? OptionalInt.of(arguments.intOr("backup", 1, 1, Integer.MAX_VALUE))
+                        : OptionalInt.empty();
+        OptionalLong until = TimeOptions.millis(arguments, "until");
+        BackupFolder folder = BackupFolder.existing(Path.of(arguments.require("from")));
+        return new Restore(folder, layout, out).run(number, until)
+                ? MqStore.SOUND
+                : MqStore.DAMAGED;
+    }
+
+    private static int runList(
+            Arguments arguments, StoreLayout layout, PrintStream out, PrintStream err)
+            throws IOException {
+        BackupList list =
+                new BackupList(BackupFolder.existing(layout.rootDir()), arguments.has("verify"));
+        return list.print(out) ? MqStore.SOUND : MqStore.DAMAGED;
+    }
+}

@@ -1,0 +1,417 @@
+package io.apogeemq.admin.backup;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.store.MqStore;
+import io.apogeemq.broker.backup.RestoreMarker;
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.message.Message;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.e2e.Ports;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.DataVersion;
+import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
+import io.apogeemq.server.StandaloneServer;
+import io.apogeemq.store.StoreException;
+import io.apogeemq.store.file.StoreLayout;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups of a real broker while things go wrong. */
+class BackupRunTest {
+
+    private static final int FILE_BYTES = 256 << 10;
+    private static final int CHUNK_BYTES = 50_000;
+    private static final int ALL = Integer.MAX_VALUE;
+
+    private final List<String> warnings = new ArrayList<>();
+
+    @TempDir Path directory;
+    private BackupFolder folder;
+    private StandaloneServer server;
+    private AdminClient admin;
+    private String address;
+    private long copiedBytes;
+    private int restores;
+
+    @BeforeEach
+    void start() {
+        folder = new BackupFolder(directory.resolve("backups"));
+        startOn(directory.resolve("store"));
+    }
+
+    @AfterEach
+    void stop() {
+        admin.close();
+        server.close();
+    }
+
+    @Test
+    void anInterruptedBackupLeavesTheLastOneAndIsContinued() throws IOException {
+        send(10);
+        Manifest first = backUp(ALL, false);
+        send(60);
+
+        assertThrows(
+                IOException.class,
+                () ->
+                        backUpWith(
+                                4,
+                                () -> {
+                                    throw new IOException("the connection is lost");
+                                }));
+
+        assertEquals(10, messages(restore()));
+        long savedBytes = folder.chunks().stream().mapToLong(Chunk::bytes).sum();
+        assertTrue(savedBytes > first.logEnd());
+        Manifest second = backUp(ALL, false);
+        assertEquals(second.logEnd() - savedBytes, copiedBytes);
+        assertEquals(70, messages(restore()));
+        assertEquals(List.of(), warnings);
+    }
+
+    @Test
+    void leavesOutWhatIsSentMeanwhileAndRefusesASecondRun() throws IOException {
+        send(20);
+
+        backUpWith(
+                2,
+                () -> {
+                    send(5);
+                    assertRefused("another backup");
+                });
+
+        assertEquals(20, messages(restore()));
+    }
+
+    @Test
+    void followsRetentionDuringAndBetweenBackupsAndFreesWhatIsNotKept() throws IOException {
+        stop();
+        startOn(
+                directory.resolve("store"),
+                "fileReservedTime=0",
+                "deleteWhen=" + LocalTime.now(ZoneId.systemDefault()).plusHours(12).getHour());
+        send(5);
+        backUp(ALL, false);
+        send(55);
+
+        Manifest second = backUpWith(2, this::expireTwoFiles);
+
+        assertEquals(2 * FILE_BYTES, second.logStart());
+        assertTrue(warnings.toString().contains("are in no backup"), warnings::toString);
+        assertEquals(5, messages(restore("--backup", "1")));
+        Manifest third = backUp(2, false);
+        assertEquals(Set.of(2, 3), folder.numbers());
+        assertEquals(Set.copyOf(third.chunks()), Set.copyOf(folder.chunks()));
+        assertEquals(10, messages(restore()));
+    }
+
+    @Test
+    void noDamagedFileIsRestoredAndTheNextBackupRepairsTheLog() throws IOException {
+        long seed = System.nanoTime();
+        System.out.println("seed " + seed);
+        Random random = new Random(seed);
+        send(10);
+        Manifest backup = backUp(ALL, false);
+        Path chunk = folder.directory().resolve("log").resolve(backup.chunks().get(1).name());
+        String from = folder.directory().toString();
+        Path target = directory.resolve("target");
+
+        for (Path file :
+                List.of(
+                        chunk,
+                        folder.directory().resolve("backup-000001.json.gz"),
+                        folder.directory().resolve("tables-000001.json.gz"))) {
+            byte[] whole = Files.readAllBytes(file);
+            for (int i = 0; i < 10; i++) {
+                int at = random.nextInt(10, whole.length); // gzip ignores most of its header
+                byte[] damaged = whole.clone();
+                damaged[at] ^= -1;
+                Files.write(file, i % 2 == 0 ? damaged : Arrays.copyOf(whole, at));
+                assertTrue(mqstore(1, "backups", from, "--verify").contains(file + "' is damaged"));
+                assertTrue(
+                        mqstore(2, "restore", target.toString(), "-f", from)
+                                .contains(file + "' is damaged"));
+            }
+            Files.write(file, whole);
+        }
+
+        Files.delete(chunk);
+        backUp(ALL, false);
+        Files.write(chunk, new byte[Files.readAllBytes(chunk).length]);
+        backUp(ALL, true);
+        mqstore(0, "backups", from, "--verify");
+        mqstore(0, "restore", target.toString(), "-f", from, "-b", "1");
+        assertEquals(10, messages(target));
+    }
+
+    @Test
+    void refusesTheFolderOfAnotherBroker() throws IOException {
+        send(3);
+        backUp(ALL, false);
+
+        stop();
+        startOn(directory.resolve("wiped"));
+        assertRefused("none of the messages");
+        send(5);
+        assertRefused("none of the messages");
+        stop();
+        startOn(directory.resolve("store"), "brokerClusterName=Other");
+        assertRefused("brokerClusterName");
+
+        assertEquals(3, messages(restore()));
+        assertEquals("%2E.%2Fa", BackupCommand.folderName("../a"));
+    }
+
+    @Test
+    void keepsBothHistoriesWhenTheEndOfTheLogWasReplaced() throws IOException {
+        send(2);
+        long then = System.currentTimeMillis();
+        await().until(() -> System.currentTimeMillis() > then);
+        send(8);
+        backUp(ALL, false);
+        stop();
+        startOn(restore("--until", Long.toString(then)));
+        send(20);
+
+        backUp(ALL, false);
+
+        assertTrue(warnings.toString().contains("lacks the last messages"), warnings::toString);
+        assertEquals(10, messages(restore("-b", "1")));
+        Path second = restore();
+        assertEquals(22, messages(second));
+        String firstFile = "commitlog/" + StoreLayout.segmentName(0);
+        long differentAt =
+                Files.mismatch(
+                        second.resolve(firstFile),
+                        directory.resolve("restored0").resolve(firstFile));
+        assertTrue(differentAt == -1 || differentAt >= folder.manifest(2).logEnd());
+    }
+
+    @Test
+    void copiesTablesThatAreLargerThanAFrame() throws IOException {
+        byte[] noise = new byte[5000];
+        Random random = new Random(1);
+        List<TopicConfig> topics = new ArrayList<>();
+        for (int i = 0; i < 300; i++) {
+            random.nextBytes(noise);
+            topics.add(
+                    TopicConfig.named("T" + i)
+                            .withAttributes(
+                                    Map.of(
+                                            "note",
+                                            HexFormat.of().formatHex(noise) + "x".repeat(50_000))));
+        }
+        Path store = directory.resolve("large");
+        Files.write(
+                Files.createDirectories(store.resolve("config")).resolve("topics.json"),
+                TopicConfigTable.of(DataVersion.NONE, topics).toJson());
+        stop();
+        startOn(store);
+
+        backUp(ALL, false);
+
+        byte[] restored = Files.readAllBytes(restore().resolve("config/topics.json"));
+        assertTrue(restored.length > 16 << 20);
+        assertTrue(
+                TopicConfigTable.read(WireJson.file(restored))
+                        .topics()
+                        .values()
+                        .containsAll(topics));
+    }
+
+    @Test
+    void restoresOnlyWhatItHasAndOverwritesNothing() throws IOException {
+        send(1);
+        long millis = backUp(ALL, false).millis();
+        String from = folder.directory().toString();
+        Path target = directory.resolve("target");
+        String to = target.toString();
+
+        assertTrue(mqstore(2, "restore", directory + "/store", "-f", from).contains("not empty"));
+        assertTrue(
+                mqstore(
+                                2,
+                                "restore",
+                                to,
+                                "-f",
+                                from,
+                                "--commitLogDir",
+                                directory + "/store/commitlog")
+                        .contains("not empty"));
+        assertTrue(
+                mqstore(2, "restore", to, "-f", directory.toString())
+                        .contains("no finished backup"));
+        assertTrue(mqstore(2, "restore", to, "-f", from, "-b", "2").contains("no backup '2'"));
+        assertTrue(
+                mqstore(2, "restore", to, "-f", from, "-u", "1")
+                        .contains("no message from before"));
+        assertTrue(
+                mqstore(2, "restore", to, "-f", from, "-u", Long.toString(millis + 1))
+                        .contains("no backup reaches"));
+
+        mqstore(0, "restore", to, "-f", from);
+        Files.createFile(RestoreMarker.in(target));
+        assertTrue(
+                assertThrows(StoreException.class, () -> startOn(target))
+                        .getMessage()
+                        .contains("has not finished"));
+    }
+
+    private void startOn(Path store, String... settings) {
+        int port = Ports.free();
+        List<String> words =
+                new ArrayList<>(
+                        List.of(
+                                "bindAddress=127.0.0.1",
+                                "brokerIP1=127.0.0.1",
+                                "listenPort=" + port,
+                                "brokerName=a",
+                                "storePathRootDir=" + store,
+                                "maxMessageSize=100000",
+                                "mappedFileSizeCommitLog=" + FILE_BYTES,
+                                "mappedFileSizeConsumeQueue=20000",
+                                "maxHashSlotNum=1000",
+                                "maxIndexNum=4000",
+                                "diskSpaceReserve=64k"));
+        words.addAll(List.of(settings));
+        server =
+                StandaloneServer.start(
+                        directory,
+                        0,
+                        BrokerConfigKeys.SCHEMA.resolver().words(words).resolve(),
+                        Optional.of(directory.resolve("broker.conf")));
+        admin = AdminClient.connect(server.nameServerAddress());
+        address = "127.0.0.1:" + port;
+    }
+
+    private void expireTwoFiles() {
+        await().atMost(Duration.ofSeconds(60)).until(() -> expire() == 2 * FILE_BYTES);
+    }
+
+    /** Returns the start of the log. */
+    private long expire() {
+        admin.cluster().deleteExpiredLog(address);
+        return Long.parseLong(admin.cluster().brokerStatus(address).get("commitLogMinOffset"));
+    }
+
+    /** 25 of these fill a log file. */
+    private void send(int count) {
+        await().pollDelay(Duration.ZERO)
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> !admin.cluster().brokers().isEmpty());
+        try (Producer producer =
+                Producer.builder().nameServers(server.nameServerAddress()).group("P").build()) {
+            for (int i = 0; i < count; i++) {
+                producer.send(
+                        Message.builder("Orders")
+                                .body("x")
+                                .property("padding", "x".repeat(10_000))
+                                .build());
+            }
+        }
+    }
+
+    private Manifest backUp(int keptCount, boolean verifies) throws IOException {
+        return backUp(BackupCommand.brokerAt(admin, address), keptCount, verifies);
+    }
+
+    private interface Event {
+        void happen() throws IOException;
+    }
+
+    /** A backup with an event before its n-th read of the log. */
+    private Manifest backUpWith(int read, Event event) throws IOException {
+        AtomicInteger reads = new AtomicInteger();
+        return backUp(
+                request -> {
+                    if (request.code() == RequestCode.READ_BACKUP_LOG
+                            && reads.incrementAndGet() == read) {
+                        event.happen();
+                    }
+                    return BackupCommand.brokerAt(admin, address).call(request);
+                },
+                ALL,
+                false);
+    }
+
+    private Manifest backUp(BackupSession.Broker broker, int keptCount, boolean verifies)
+            throws IOException {
+        BackupRun run =
+                new BackupRun(
+                        folder,
+                        broker,
+                        admin.cluster().brokerConfig(address),
+                        new BackupRun.Choices(keptCount, verifies, Long.MAX_VALUE, CHUNK_BYTES),
+                        warnings::add);
+        Manifest backup = run.run();
+        copiedBytes = run.copiedBytes();
+        return backup;
+    }
+
+    private void assertRefused(String reason) {
+        String text = assertThrows(CommandFailed.class, () -> backUp(1, false)).getMessage();
+        assertTrue(text.contains(reason), text);
+    }
+
+    private Path restore(String... options) {
+        Path store = directory.resolve("restored" + restores++);
+        mqstore(
+                0,
+                Stream.concat(
+                                Stream.of(
+                                        "restore",
+                                        store.toString(),
+                                        "-f",
+                                        folder.directory().toString()),
+                                Stream.of(options))
+                        .toArray(String[]::new));
+        mqstore(0, "verify", store.toString());
+        return store;
+    }
+
+    private static long messages(Path store) {
+        return mqstore(0, "dump", store.toString(), "--topic", "Orders")
+                .lines()
+                .filter(line -> line.startsWith("{"))
+                .count();
+    }
+
+    private static String mqstore(int exitCode, String... words) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+        assertEquals(
+                exitCode,
+                MqStore.run(words, out, out),
+                () -> bytes.toString(StandardCharsets.UTF_8));
+        return bytes.toString(StandardCharsets.UTF_8);
+    }
+}
