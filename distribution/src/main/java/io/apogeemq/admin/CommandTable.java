@@ -5,6 +5,7 @@ import io.apogeemq.admin.bench.BenchCommand;
 import io.apogeemq.admin.cluster.BrokerStatus;
 import io.apogeemq.admin.cluster.CleanUp;
 import io.apogeemq.admin.cluster.ClusterList;
+import io.apogeemq.admin.cluster.ControllerMembers;
 import io.apogeemq.admin.cluster.ElectMaster;
 import io.apogeemq.admin.cluster.Epochs;
 import io.apogeemq.admin.cluster.HaStatusCommand;
@@ -77,6 +78,9 @@ final class CommandTable {
                         InSyncSets.command(),
                         Epochs.command(),
                         ElectMaster.command(),
+                        ControllerMembers.show(),
+                        ControllerMembers.add(),
+                        ControllerMembers.remove(),
                         Migrate.command(),
                         StatsAll.command(),
                         BrokerStatus.ofSettings(),

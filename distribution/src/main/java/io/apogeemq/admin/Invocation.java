@@ -3,6 +3,7 @@ package io.apogeemq.admin;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.Controllers;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.WireJson;
 import java.io.PrintStream;
@@ -70,6 +71,14 @@ public final class Invocation implements AutoCloseable {
             admin = AdminClient.connect(nameServers());
         }
         return admin;
+    }
+
+    /** For commands that talk only to {@code --controllerAddress}, and so need no NameServer. */
+    public Controllers controllers() {
+        if (admin == null) {
+            admin = AdminClient.connect(arguments().require("controllerAddress"));
+        }
+        return admin.controllers();
     }
 
     /** Standard output, for commands that print progressively. */

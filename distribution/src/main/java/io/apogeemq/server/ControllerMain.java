@@ -57,6 +57,7 @@ public final class ControllerMain implements ServerProgram {
         EventLoops loops = start.parts().add(new EventLoops("io", 1, EventLoops.Transport.AUTO));
         ControllerServer server = start.parts().add(NamesrvServer.controllerAlone(config, loops));
         server.start();
+        start.parts().endWith(server.ended());
         start.configFile().ifPresent(path -> lines.add("load config properties file OK, " + path));
         lines.add("The Controller Server boot success. serializeType=JSON");
         return lines;

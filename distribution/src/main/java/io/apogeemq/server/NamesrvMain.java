@@ -66,6 +66,7 @@ public final class NamesrvMain implements ServerProgram {
                 start.parts().add(new EventLoops("io", ioThreads, EventLoops.Transport.AUTO));
         NamesrvServer server = start.parts().add(new NamesrvServer(config, loops));
         server.start();
+        start.parts().endWith(server.failure());
         start.configFile().ifPresent(file -> lines.add("load config properties file OK, " + file));
         lines.add(bootLine(config.server().bindAddress(), server));
         if (config.hasController()) {

@@ -14,6 +14,8 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.DefaultParser;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * exit code  0 stopped, or printed help or settings    2 invalid option, unreadable file
- *            3 data can't be read                        4 port is unavailable
+ *            3 data can't be read or written             4 port is unavailable
  *            5 store is in use                           6 invalid setting
  * </pre>
  *
@@ -41,6 +43,8 @@ final class ServerMain {
 
     /** System property for the installation's directory; default: the working directory. */
     private static final String HOME_PROPERTY = "apogeemq.home";
+
+    private static final long STOP_SECONDS = 10;
 
     static final int RUNNING = -1;
     static final int OK = 0;
@@ -93,6 +97,10 @@ final class ServerMain {
                     program.run(new ServerProgram.Start(line, home, environment, parts, warnings));
             if (!parts.isEmpty()) {
                 Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(parts), "stop"));
+                parts.ended()
+                        .whenCompleteAsync(
+                                (done, failure) -> exit(parts, failure),
+                                task -> new Thread(task, "exit").start());
             }
             warnings.lines().forEach(warning -> err.println("warning: " + warning));
             lines.forEach(out::println);
@@ -156,12 +164,28 @@ final class ServerMain {
         return e.getMessage();
     }
 
-    /** Runs in the shutdown hook; sets exit code 0 instead of the JVM's 143. */
+    /** A part has ended by itself. The stop has a deadline, since a broken part may hang. */
+    private void exit(Parts parts, Throwable failure) {
+        if (failure != null) {
+            err.println(
+                    (failure instanceof CompletionException ? failure.getCause() : failure)
+                            .getMessage());
+        }
+        CompletableFuture.delayedExecutor(STOP_SECONDS, TimeUnit.SECONDS)
+                .execute(() -> Runtime.getRuntime().halt(stopCode(parts)));
+        System.exit(stopCode(parts));
+    }
+
+    private static int stopCode(Parts parts) {
+        return parts.ended().isCompletedExceptionally() ? DATA_UNREADABLE : OK;
+    }
+
+    /** Runs in the shutdown hook; sets our exit code instead of the JVM's 143. */
     private static void stop(Parts parts) {
         long startNanos = System.nanoTime();
         parts.close();
         log.info(
                 "stopped millis={}", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
-        Runtime.getRuntime().halt(OK);
+        Runtime.getRuntime().halt(stopCode(parts));
     }
 }

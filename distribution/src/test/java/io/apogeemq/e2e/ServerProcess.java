@@ -71,10 +71,25 @@ public final class ServerProcess implements AutoCloseable {
     public static ServerProcess controller(
             Host host, Install install, Path folder, String javaOptions) {
         int port = Ports.free();
+        return controller(
+                host, install, folder, "n0", port, "n0-" + host.ip() + ":" + port, javaOptions);
+    }
+
+    /** One of several controllers, which {@code peers} lists with this id and port. */
+    public static ServerProcess controller(
+            Host host,
+            Install install,
+            Path folder,
+            String id,
+            int port,
+            String peers,
+            String javaOptions) {
         Map<String, String> all =
                 Map.of(
+                        "controllerDLegerSelfId",
+                        id,
                         "controllerDLegerPeers",
-                        "n0-" + host.ip() + ":" + port,
+                        peers,
                         "controllerStorePath",
                         folder.resolve("store").toString());
         return new ServerProcess(host, install, "mqcontroller", folder, port, all, javaOptions)

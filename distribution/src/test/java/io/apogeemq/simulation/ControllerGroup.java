@@ -40,6 +40,7 @@ final class ControllerGroup {
     private final boolean allowsUnclean;
     private final Consumer<BrokerGroup> onCommit;
     private final List<Node> nodes = new ArrayList<>();
+    private final SortedMap<String, String> peers = new TreeMap<>();
     private ControllerState state = ControllerState.EMPTY;
     private Node leader; // null: none
     private long term;
@@ -52,6 +53,7 @@ final class ControllerGroup {
         this.network = network;
         this.allowsUnclean = allowsUnclean;
         this.onCommit = onCommit;
+        HOSTS.forEach(host -> peers.put(host, host + ':' + PORT));
     }
 
     Optional<String> leaderAddress() {
@@ -66,8 +68,6 @@ final class ControllerGroup {
     void restart(long nanos) {
         nodes.forEach(node -> node.process.kill());
         nodes.clear();
-        SortedMap<String, String> peers = new TreeMap<>();
-        HOSTS.forEach(host -> peers.put(host, host + ':' + PORT));
         RequestProcessor unused = (request, reply) -> {};
         for (String host : HOSTS) {
             Node node = new Node(new SimulatedProcess(time, network, host));
@@ -189,6 +189,26 @@ final class ControllerGroup {
         @Override
         public Optional<String> leaderId() {
             return Optional.ofNullable(leader).map(node -> node.process.host());
+        }
+
+        @Override
+        public SortedMap<String, String> members() {
+            return peers;
+        }
+
+        @Override
+        public CompletableFuture<Void> addMember(String id, String address) {
+            throw new AssertionError("the controllers stay the same");
+        }
+
+        @Override
+        public CompletableFuture<Void> removeMember(String id) {
+            throw new AssertionError("the controllers stay the same");
+        }
+
+        @Override
+        public CompletableFuture<Void> ended() {
+            return new CompletableFuture<>();
         }
 
         @Override

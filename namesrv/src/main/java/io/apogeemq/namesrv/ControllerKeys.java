@@ -41,7 +41,8 @@ final class ControllerKeys {
                                             : Optional.empty())
                     .means(
                             "All controllers, 1, 3 or 5, as id-host:port separated by ';'. Brokers and"
-                                    + " tools use the same ports.")
+                                    + " tools use the same ports. Members change only with mqadmin"
+                                    + " addController and removeController.")
                     .build();
     static final ConfigKey SELF =
             string("controllerDLegerSelfId")

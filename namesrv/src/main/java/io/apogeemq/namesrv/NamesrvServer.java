@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -50,6 +51,7 @@ public final class NamesrvServer implements AutoCloseable {
     private final EventLoops loops;
     private final Clock clock;
     private final Deque<Part> started = new ArrayDeque<>(); // last first
+    private final CompletableFuture<Void> failure = new CompletableFuture<>();
     private RemotingServer server; // set by start
 
     /** A running part, and how to stop it. */
@@ -115,6 +117,13 @@ public final class NamesrvServer implements AutoCloseable {
         departures.checkEvery(config.scanInterval());
         if (config.hasController()) {
             ControllerServer controller = controller(live, settings, loops);
+            controller
+                    .ended()
+                    .exceptionally(
+                            cause -> {
+                                failure.completeExceptionally(cause);
+                                return null;
+                            });
             part(
                     "controller",
                     () -> {
@@ -123,6 +132,11 @@ public final class NamesrvServer implements AutoCloseable {
                     },
                     ControllerServer::close);
         }
+    }
+
+    /** Fails when the controller beside this name server can't go on; never completes otherwise. */
+    public CompletableFuture<Void> failure() {
+        return failure.copy();
     }
 
     private static ControllerServer controller(

@@ -4,6 +4,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.controller.ControllerMemberRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
@@ -55,16 +56,41 @@ public final class Controllers {
                         .fields());
     }
 
+    /** The members of the group and its leader, as this controller knows them. */
+    public ControllerMetadataResponseHeader metadata(String controller) {
+        return ask(
+                "the leader of the controllers",
+                controller,
+                RequestCode.CONTROLLER_GET_METADATA_INFO,
+                CommandHeader.EMPTY);
+    }
+
+    /** Adds a running controller, and returns the group. After a timeout it may still be added. */
+    public ControllerMetadataResponseHeader add(String controller, String id, String address) {
+        return ask(
+                "the addition of controller '" + id + "'",
+                leader(controller),
+                RequestCode.CONTROLLER_ADD_MEMBER,
+                new ControllerMemberRequestHeader(id, address));
+    }
+
+    /** Removes a controller, and returns the group. After a timeout it may still be removed. */
+    public ControllerMetadataResponseHeader remove(String controller, String id) {
+        return ask(
+                "the removal of controller '" + id + "'",
+                leader(controller),
+                RequestCode.CONTROLLER_REMOVE_MEMBER,
+                new ControllerMemberRequestHeader(id, ""));
+    }
+
+    private ControllerMetadataResponseHeader ask(
+            String what, String controller, int code, CommandHeader header) {
+        return ControllerMetadataResponseHeader.read(
+                calls.ask(what, controller, RemotingCommand.request(code, header)).fields());
+    }
+
     private String leader(String controller) {
-        ControllerMetadataResponseHeader group =
-                ControllerMetadataResponseHeader.read(
-                        calls.ask(
-                                        "the leader of the controllers",
-                                        controller,
-                                        RemotingCommand.request(
-                                                RequestCode.CONTROLLER_GET_METADATA_INFO,
-                                                CommandHeader.EMPTY))
-                                .fields());
+        ControllerMetadataResponseHeader group = metadata(controller);
         if (group.controllerLeaderAddress().isEmpty()) {
             throw new NotFoundException(
                     "controller '"

@@ -2,6 +2,7 @@ package io.apogeemq.namesrv.controller;
 
 import static io.apogeemq.remoting.code.RequestCode.BROKER_HEARTBEAT;
 import static io.apogeemq.remoting.code.RequestCode.CLEAN_BROKER_DATA;
+import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_ADD_MEMBER;
 import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_ALTER_SYNC_STATE_SET;
 import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_APPLY_BROKER_ID;
 import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_ELECT_MASTER;
@@ -10,6 +11,8 @@ import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_GET_NEXT_BROKER_I
 import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_GET_REPLICA_INFO;
 import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_GET_SYNC_STATE_DATA;
 import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_REGISTER_BROKER;
+import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_REMOVE_MEMBER;
+import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_STATUS;
 import static io.apogeemq.remoting.code.RequestCode.GET_CONTROLLER_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.RAFT_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_CONTROLLER_CONFIG;
@@ -27,6 +30,7 @@ import java.util.concurrent.Executor;
  */
 record ControllerRequests(
         GroupProcessor groups,
+        MemberProcessor members,
         Consensus raft,
         RequestProcessor getConfig,
         RequestProcessor updateConfig) {
@@ -34,7 +38,9 @@ record ControllerRequests(
     ProcessorTable table(Executor commands, Executor raftCalls) {
         return ProcessorTable.builder()
                 .on(BROKER_HEARTBEAT, groups::heartbeat)
-                .on(CONTROLLER_GET_METADATA_INFO, groups::metadata)
+                .on(CONTROLLER_GET_METADATA_INFO, members::metadata)
+                .on(CONTROLLER_ADD_MEMBER, members::add, commands)
+                .on(CONTROLLER_REMOVE_MEMBER, members::remove, commands)
                 .on(CONTROLLER_GET_REPLICA_INFO, groups::replicaInfo)
                 .on(CONTROLLER_GET_SYNC_STATE_DATA, groups::syncStateData)
                 .on(CONTROLLER_GET_NEXT_BROKER_ID, groups::nextBrokerId)
@@ -45,6 +51,7 @@ record ControllerRequests(
                 .on(CLEAN_BROKER_DATA, groups::removeBrokers, commands)
                 .on(GET_CONTROLLER_CONFIG, getConfig)
                 .on(UPDATE_CONTROLLER_CONFIG, updateConfig, commands)
+                .on(CONTROLLER_STATUS, raft::serve, raftCalls)
                 .on(RAFT_MESSAGE, raft::serve, raftCalls)
                 .build();
     }

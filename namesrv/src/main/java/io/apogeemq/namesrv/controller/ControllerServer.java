@@ -13,6 +13,7 @@ import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * A controller: a member of the Raft group that chooses the master of each broker group. One port
  * serves brokers, tools and the other controllers.
  *
- * <p>Threads: started and closed by one thread; the io threads belong to the caller.
+ * <p>Threads: starting and closing take turns; the io threads belong to the caller.
  */
 public final class ControllerServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ControllerServer.class);
@@ -35,7 +36,8 @@ public final class ControllerServer implements AutoCloseable {
     private final Function<Caller, Consensus> consensus;
     private final RequestProcessor getConfig;
     private final RequestProcessor updateConfig;
-    private final Deque<AutoCloseable> started = new ArrayDeque<>(); // last first
+    private final Deque<AutoCloseable> started = new ArrayDeque<>(); // guarded by itself
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     /**
      * @param getConfig answers GET_CONTROLLER_CONFIG (1010)
@@ -80,7 +82,9 @@ public final class ControllerServer implements AutoCloseable {
      */
     public void start() {
         try {
-            startParts();
+            synchronized (started) {
+                startParts();
+            }
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -106,6 +110,7 @@ public final class ControllerServer implements AutoCloseable {
         ControllerRequests requests =
                 new ControllerRequests(
                         new GroupProcessor(config.raft(), raft, heartbeats, elections, timer),
+                        new MemberProcessor(config.raft().group(), raft),
                         raft,
                         getConfig,
                         updateConfig);
@@ -117,7 +122,31 @@ public final class ControllerServer implements AutoCloseable {
                 "controller started group={} id={} members={}",
                 config.raft().group(),
                 config.raft().selfId(),
-                config.raft().peers());
+                raft.members());
+        // On a thread of its own, since closing waits for those of Ratis.
+        raft.ended()
+                .whenCompleteAsync(
+                        (removed, failure) -> end(failure),
+                        task -> new Thread(task, "controller-stop").start());
+    }
+
+    /**
+     * Completes when this controller was removed from its group, and fails with an {@link MqException}
+     * when Raft has stopped or its log can't be written. Either way the controller closes itself.
+     */
+    public CompletableFuture<Void> ended() {
+        return ended.copy();
+    }
+
+    private void end(Throwable failure) {
+        if (failure == null) {
+            log.info("this controller was removed from its group and stops");
+            ended.complete(null);
+        } else {
+            log.error("{}", failure.getMessage());
+            ended.completeExceptionally(failure);
+        }
+        close();
     }
 
     private <T extends AutoCloseable> T part(T part) {
@@ -128,12 +157,14 @@ public final class ControllerServer implements AutoCloseable {
     /** Stops serving; if this was the leader the others elect a new one. */
     @Override
     public void close() {
-        while (!started.isEmpty()) {
-            AutoCloseable part = started.pop();
-            try {
-                part.close();
-            } catch (Exception e) {
-                log.warn("a part of the controller did not stop part={}", part, e);
+        synchronized (started) {
+            while (!started.isEmpty()) {
+                AutoCloseable part = started.pop();
+                try {
+                    part.close();
+                } catch (Exception e) {
+                    log.warn("a part of the controller did not stop part={}", part, e);
+                }
             }
         }
     }

@@ -9,6 +9,7 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.Reply;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -73,6 +74,26 @@ final class SlowReads implements Consensus {
     @Override
     public Optional<String> leaderId() {
         return raft.leaderId();
+    }
+
+    @Override
+    public SortedMap<String, String> members() {
+        return raft.members();
+    }
+
+    @Override
+    public CompletableFuture<Void> addMember(String id, String address) {
+        return raft.addMember(id, address);
+    }
+
+    @Override
+    public CompletableFuture<Void> removeMember(String id) {
+        return raft.removeMember(id);
+    }
+
+    @Override
+    public CompletableFuture<Void> ended() {
+        return raft.ended();
     }
 
     @Override

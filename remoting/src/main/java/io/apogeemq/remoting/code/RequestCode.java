@@ -533,6 +533,15 @@ public final class RequestCode {
     /** Controller to controller: a call of the Raft protocol. */
     public static final int RAFT_MESSAGE = 30_012;
 
+    /** Admin tool to the leading controller: adds a controller to the group. */
+    public static final int CONTROLLER_ADD_MEMBER = 30_020;
+
+    /** Admin tool to the leading controller: removes a controller from the group. */
+    public static final int CONTROLLER_REMOVE_MEMBER = 30_021;
+
+    /** Controller to controller: who it is, and in which group. */
+    public static final int CONTROLLER_STATUS = 30_022;
+
     /** Admin tool to master: fix the tables and the end of the log for a backup. */
     public static final int BEGIN_BACKUP = 30_030;
 

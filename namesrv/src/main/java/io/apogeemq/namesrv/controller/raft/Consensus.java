@@ -7,6 +7,7 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.Reply;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -21,7 +22,7 @@ public interface Consensus extends AutoCloseable {
     /** Joins the group. */
     void start(RaftListener listener);
 
-    /** RAFT_MESSAGE (30012), from another member. May block. */
+    /** RAFT_MESSAGE (30012) or CONTROLLER_STATUS (30022), from another controller. May block. */
     void serve(RemotingCommand request, Reply reply) throws IOException;
 
     /** Commits a command, and returns the answer once it is decided. May block briefly. */
@@ -41,6 +42,18 @@ public interface Consensus extends AutoCloseable {
 
     /** Id of the leader, if this member knows one. */
     Optional<String> leaderId();
+
+    /** Addresses of the members by id, as this one knows them. */
+    SortedMap<String, String> members();
+
+    /** Makes a running controller a member; succeeds if it is one. May block for seconds. */
+    CompletableFuture<Void> addMember(String id, String address);
+
+    /** Removes a member, running or not. May block for seconds. */
+    CompletableFuture<Void> removeMember(String id);
+
+    /** Completes when this member was removed; fails when it can't go on. Closing does neither. */
+    CompletableFuture<Void> ended();
 
     @Override
     void close();

@@ -9,9 +9,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
@@ -39,6 +41,7 @@ import org.apache.ratis.util.MD5FileUtil;
  */
 final class GroupStateMachine extends BaseStateMachine {
     private final LeaderContact contact;
+    private final Consumer<Throwable> onLogFailure;
     private final SimpleStateMachineStorage snapshots = new SimpleStateMachineStorage();
     private volatile ControllerState state = ControllerState.EMPTY;
 
@@ -46,7 +49,8 @@ final class GroupStateMachine extends BaseStateMachine {
     private volatile Newcomer newcomer;
     private volatile RaftListener listener;
 
-    GroupStateMachine(LeaderContact contact) {
+    GroupStateMachine(LeaderContact contact, Consumer<Throwable> onLogFailure) {
+        this.onLogFailure = onLogFailure;
         this.contact = contact;
     }
 
@@ -63,6 +67,9 @@ final class GroupStateMachine extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage)
             throws IOException {
         super.initialize(server, groupId, storage);
+        SnapshotCheck.setDamagedAside(
+                storage.getStorageDir().getStateMachineDir().toPath(),
+                storage.getStorageDir().getCurrentDir().toPath());
         snapshots.init(storage);
         getLifeCycle().startAndTransition(this::load, IOException.class);
     }
@@ -84,12 +91,11 @@ final class GroupStateMachine extends BaseStateMachine {
         if (latest == null) {
             return;
         }
-        File file = latest.getFile().getPath().toFile();
-        MD5Hash checksum = latest.getFile().getFileDigest();
-        if (checksum != null) {
-            MD5FileUtil.verifySavedMD5(file, checksum);
+        Path file = latest.getFile().getPath();
+        if (!SnapshotCheck.isSound(file)) {
+            throw new IOException("wrong checksum of '" + file + "'");
         }
-        state = ControllerState.read(WireJson.file(Files.readAllBytes(file.toPath())));
+        state = ControllerState.read(WireJson.file(Files.readAllBytes(file)));
         setLastAppliedTermIndex(latest.getTermIndex());
     }
 
@@ -155,5 +161,11 @@ final class GroupStateMachine extends BaseStateMachine {
     public void notifyNotLeader(Collection<TransactionContext> pending) {
         contact.fail(RaftNode.notLeader("another member leads"));
         listener.leaderChanged();
+    }
+
+    /** Ratis would go on answering heartbeats, and refuse every further entry. */
+    @Override
+    public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
+        onLogFailure.accept(cause);
     }
 }

@@ -4,9 +4,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * Proves to the leader that it still was the leader at some moment: a majority has answered calls
@@ -18,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>Threads: safe for any thread. Futures complete on a thread of Ratis.
  */
 final class LeaderContact {
-    private final int otherMembers;
+    private final Predicate<Set<String>> isMajority;
     private final Map<String, Long> answeredCalls = new HashMap<>(); // guarded by this; sent at
     private final Deque<Waiting> waiting = new ArrayDeque<>(); // guarded by this; oldest first
     private long term; // guarded by this
@@ -27,15 +30,15 @@ final class LeaderContact {
     private record Waiting(long sinceNanos, CompletableFuture<Void> proof) {}
 
     /**
-     * @param members size of the group, this member included
+     * @param isMajority whether these other members and this one are a majority at present
      */
-    LeaderContact(int members) {
-        this.otherMembers = members - 1;
+    LeaderContact(Predicate<Set<String>> isMajority) {
+        this.isMajority = isMajority;
     }
 
     /** Completes when it is proved that this member, if it is the leader, was so at this moment. */
     CompletableFuture<Void> prove(long nowNanos) {
-        if (otherMembers == 0) {
+        if (isMajority.test(Set.of())) {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> proof = new CompletableFuture<>();
@@ -75,11 +78,8 @@ final class LeaderContact {
     }
 
     private boolean isProved(long sinceNanos) {
-        int later = 0;
-        for (long sentNanos : answeredCalls.values()) {
-            later += sentNanos - sinceNanos >= 0 ? 1 : 0;
-        }
-        // With this member itself it is more than half of all.
-        return 2 * (later + 1) > otherMembers + 1;
+        Set<String> later = new HashSet<>(answeredCalls.keySet());
+        later.removeIf(member -> answeredCalls.get(member) - sinceNanos < 0);
+        return isMajority.test(later);
     }
 }

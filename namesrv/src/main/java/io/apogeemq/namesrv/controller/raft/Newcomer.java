@@ -45,6 +45,9 @@ final class Newcomer {
     }
 
     boolean isNew() {
+        if (isNew) {
+            checkProgress(); // entries are applied after the call that brought them
+        }
         return isNew;
     }
 
@@ -61,10 +64,14 @@ final class Newcomer {
                 term = request.getLeaderTerm();
                 committedBefore = request.getLeaderCommit();
             }
-            TermIndex last = applied.get();
-            if (last.getTerm() == term && last.getIndex() >= committedBefore) {
-                hasCaughtUp();
-            }
+            checkProgress();
+        }
+    }
+
+    private synchronized void checkProgress() {
+        TermIndex last = applied.get();
+        if (isNew && last.getTerm() == term && last.getIndex() >= committedBefore) {
+            hasCaughtUp();
         }
     }
 

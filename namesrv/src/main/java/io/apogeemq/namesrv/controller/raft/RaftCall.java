@@ -48,4 +48,8 @@ enum RaftCall {
     /** Passes the request to this member's server and returns the response. */
     abstract CompletableFuture<? extends MessageLite> serve(
             RaftServer server, Newcomer newcomer, byte[] request) throws IOException;
+
+    boolean isFromLeader() {
+        return this != VOTE;
+    }
 }

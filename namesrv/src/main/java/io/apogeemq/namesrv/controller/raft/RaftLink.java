@@ -6,6 +6,7 @@ import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.controller.RaftMessageRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
@@ -50,14 +51,26 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
     private final RaftConfig config;
     private final LeaderContact contact;
     private final Newcomer newcomer;
+    private final GroupIdentity identity;
+    private final Roster roster;
     private final LogThrottle unreachable = new LogThrottle(Duration.ofMinutes(1), Clock.SYSTEM);
+    private final LogThrottle foreign = new LogThrottle(Duration.ofMinutes(1), Clock.SYSTEM);
     private volatile RaftServer server; // null: not started, or closed
+    private volatile boolean isDismissed;
 
-    RaftLink(Caller client, RaftConfig config, LeaderContact contact, Newcomer newcomer) {
+    RaftLink(
+            Caller client,
+            RaftConfig config,
+            LeaderContact contact,
+            Newcomer newcomer,
+            GroupIdentity identity,
+            Roster roster) {
         this.client = client;
         this.config = config;
         this.contact = contact;
         this.newcomer = newcomer;
+        this.identity = identity;
+        this.roster = roster;
     }
 
     /** How Ratis finds this link: it creates an object of this class by its name. */
@@ -84,13 +97,37 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
         server = started;
     }
 
-    /** RAFT_MESSAGE (30012): a call of another member. */
+    /** Whether a leader has said that this member was removed while it was away. */
+    boolean isDismissed() {
+        return isDismissed;
+    }
+
+    /** RAFT_MESSAGE (30012) or CONTROLLER_STATUS (30022), from another controller. */
     void serve(RemotingCommand request, Reply reply) throws IOException {
-        var header = RaftMessageRequestHeader.read(request.fields());
         RaftServer receiver = server;
         if (receiver == null) {
             throw new RequestRefused(ResponseCode.SYSTEM_BUSY, "the controller is starting");
         }
+        if (request.code() == RequestCode.CONTROLLER_STATUS) {
+            var status =
+                    new PeerStatus(
+                            config.group(),
+                            config.selfId(),
+                            identity.origin(),
+                            newcomer.isNew(),
+                            roster.members(),
+                            config.peers());
+            reply.send(
+                    RemotingCommand.response(
+                            ResponseCode.SUCCESS, null, null, WireJson.bytes(status)));
+        } else {
+            serveCall(receiver, request, reply);
+        }
+    }
+
+    private void serveCall(RaftServer receiver, RemotingCommand request, Reply reply)
+            throws IOException {
+        var header = RaftMessageRequestHeader.read(request.fields());
         RaftCall call;
         try {
             call = RaftCall.valueOf(header.call());
@@ -98,6 +135,21 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
             throw new RequestRefused(
                     ResponseCode.INVALID_PARAMETER,
                     "'" + header.call() + "' is no call of this release");
+        }
+        if (call.isFromLeader()) {
+            identity.onLeader(header.origin());
+        }
+        if (identity.isForeign(header.origin())) {
+            if (foreign.pass() != LogThrottle.SUPPRESSED) {
+                log.error(
+                        "a controller of a second group calls; stop the group that was started by"
+                                + " mistake and empty its controllerStorePath peer={} its={} ours={}",
+                        reply.connection().remoteAddress(),
+                        header.origin(),
+                        identity.origin());
+            }
+            throw new RequestRefused(
+                    ResponseCode.CONTROLLER_INVALID_REQUEST, "this controller is in another group");
         }
         if (call == RaftCall.VOTE && header.isNewcomer() != newcomer.isNew()) {
             throw new RequestRefused(
@@ -125,8 +177,13 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        return RequestVoteReplyProto.parseFrom(
-                call(RaftCall.VOTE, request.getServerRequest(), request));
+        var reply =
+                RequestVoteReplyProto.parseFrom(
+                        call(RaftCall.VOTE, request.getServerRequest(), request));
+        if (reply.getShouldShutdown()) {
+            isDismissed = true;
+        }
+        return reply;
     }
 
     @Override
@@ -161,9 +218,11 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
 
     private byte[] call(RaftCall call, RaftRpcRequestProto route, MessageLite message)
             throws IOException {
-        String address = config.peers().get(route.getReplyId().toStringUtf8());
-        if (address == null) {
-            throw new IOException("no address of member " + route.getReplyId().toStringUtf8());
+        String id = route.getReplyId().toStringUtf8();
+        String address =
+                roster.address(id).orElseThrow(() -> new IOException("no address of member " + id));
+        if (call.isFromLeader()) {
+            identity.onLeading();
         }
         try {
             RemotingCommand response =
@@ -172,7 +231,9 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
                                     RemotingCommand.request(
                                             RequestCode.RAFT_MESSAGE,
                                             new RaftMessageRequestHeader(
-                                                    call.name(), newcomer.isNew()),
+                                                    call.name(),
+                                                    newcomer.isNew(),
+                                                    identity.origin()),
                                             message.toByteArray()),
                                     TIMEOUT)
                             .get();
@@ -210,9 +271,10 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
         return new Type();
     }
 
-    /** Does nothing: addresses come from the settings, where they can change. */
     @Override
-    public void addRaftPeers(Collection<RaftPeer> peers) {}
+    public void addRaftPeers(Collection<RaftPeer> peers) {
+        roster.learn(peers);
+    }
 
     @Override
     public InetSocketAddress getInetSocketAddress() {

@@ -13,14 +13,18 @@ import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.ratis.RaftConfigKeys;
-import org.apache.ratis.conf.RaftProperties;
+import java.util.function.Supplier;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -31,11 +35,8 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.util.SizeInBytes;
-import org.apache.ratis.util.TimeDuration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,47 +48,47 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftNode implements Consensus {
     private static final Logger log = LoggerFactory.getLogger(RaftNode.class);
-    private static final TimeDuration ELECTION_MIN =
-            TimeDuration.valueOf(300, TimeUnit.MILLISECONDS);
-    private static final TimeDuration ELECTION_MAX =
-            TimeDuration.valueOf(600, TimeUnit.MILLISECONDS);
     private static final long PROOF_TIMEOUT_MILLIS = 2_000;
-    private static final long ENTRIES_PER_SNAPSHOT = 10_000;
-    private static final SizeInBytes MAX_MESSAGE = SizeInBytes.valueOf("1MB");
-    private static final SizeInBytes WRITE_BUFFER = SizeInBytes.valueOf("2MB"); // holds a message
-    private static final SizeInBytes SEGMENT = SizeInBytes.valueOf("4MB");
-    private static final SizeInBytes PREALLOCATED = SizeInBytes.valueOf("64KB");
+    private static final long CHECK_MILLIS = 100;
 
     private final RaftConfig config;
     private final RaftGroupId groupId;
     private final LeaderContact contact;
     private final GroupStateMachine machine;
     private final Newcomer newcomer;
+    private final GroupIdentity identity;
+    private final Roster roster;
+    private final MemberChanges changes;
     private final RaftLink link;
     private final RaftServer server;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong nextCall = new AtomicLong();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private volatile boolean isClosed;
 
     /**
      * Opens log and snapshots. The member takes part after {@link #start}.
      *
-     * @throws MqException if they can't be read
+     * @throws MqException if they can't be read, or the settings contradict them
      */
     public RaftNode(RaftConfig config, Caller client) {
         this.config = config;
         this.groupId =
                 RaftGroupId.valueOf(
                         UUID.nameUUIDFromBytes(config.group().getBytes(StandardCharsets.UTF_8)));
-        this.contact = new LeaderContact(config.peers().size());
-        this.machine = new GroupStateMachine(contact);
+        this.roster = new Roster(config, () -> division().getRaftConf());
+        this.contact = new LeaderContact(roster::isMajorityWith);
+        this.machine =
+                new GroupStateMachine(contact, cause -> fail("its log can't be written: " + cause));
         try {
+            Path data = config.directory().resolve(groupId.getUuid().toString());
+            this.identity = new GroupIdentity(config, data);
             this.newcomer =
-                    new Newcomer(
-                            config.directory(),
-                            config.directory().resolve(groupId.getUuid().toString()),
-                            machine::getLastAppliedTermIndex);
-            this.link = new RaftLink(client, config, contact, newcomer);
-            this.server = newServer();
+                    new Newcomer(config.directory(), data, machine::getLastAppliedTermIndex);
+            this.link = new RaftLink(client, config, contact, newcomer, identity, roster);
+            this.changes = new MemberChanges(config, client, identity, roster, this::division);
+            // Without peers Ratis neither votes nor stands for election until a leader adds it.
+            this.server = newServer(mustBeAdded(client) ? List.of() : Roster.peers(config.peers()));
         } catch (IOException e) {
             throw new MqException(
                     ErrorCategory.FAULT,
@@ -99,43 +100,31 @@ public final class RaftNode implements Consensus {
         }
     }
 
-    private RaftServer newServer() throws IOException {
-        List<RaftPeer> peers =
-                config.peers().entrySet().stream()
-                        .map(
-                                peer ->
-                                        RaftPeer.newBuilder()
-                                                .setId(peer.getKey())
-                                                .setAddress(peer.getValue())
-                                                .build())
-                        .toList();
+    /** Whether this member is empty, and a listed one is in a group without it. */
+    private boolean mustBeAdded(Caller client) {
+        if (identity.hadData()) {
+            return false;
+        }
+        Map<String, String> others = new TreeMap<>(config.peers());
+        others.remove(config.selfId());
+        for (PeerStatus peer : PeerStatus.ask(client, others).values()) {
+            if (peer.group().equals(config.group())
+                    && !peer.members().containsKey(config.selfId())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private RaftServer newServer(List<RaftPeer> peers) throws IOException {
         return RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.selfId()))
                 .setGroup(RaftGroup.valueOf(groupId, peers))
                 .setStateMachine(machine)
                 .setOption(StartupOption.RECOVER)
-                .setProperties(properties())
+                .setProperties(RatisSettings.of(config.directory()))
                 .setParameters(RaftLink.Type.parameters(link))
                 .build();
-    }
-
-    private RaftProperties properties() {
-        RaftProperties properties = new RaftProperties();
-        RaftConfigKeys.Rpc.setType(properties, new RaftLink.Type());
-        RaftServerConfigKeys.setStorageDir(properties, List.of(config.directory().toFile()));
-        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, ELECTION_MIN);
-        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, ELECTION_MAX);
-        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SEGMENT);
-        RaftServerConfigKeys.Log.setPreallocatedSize(properties, PREALLOCATED);
-        RaftServerConfigKeys.Log.setWriteBufferSize(properties, WRITE_BUFFER);
-        RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
-        RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
-        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, MAX_MESSAGE);
-        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, MAX_MESSAGE);
-        RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
-        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, ENTRIES_PER_SNAPSHOT);
-        RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
-        return properties;
     }
 
     /**
@@ -148,10 +137,80 @@ public final class RaftNode implements Consensus {
         machine.listen(listener, newcomer);
         try {
             server.start();
+            identity.save();
             link.open(server);
-        } catch (IOException e) {
+        } catch (IOException | CompletionException e) {
+            Throwable cause = e instanceof CompletionException ? e.getCause() : e;
             throw new MqException(
-                    ErrorCategory.FAULT, "the controller can't start: " + e.getMessage(), e);
+                    ErrorCategory.FAULT,
+                    "the controller can't start: " + cause.getMessage(),
+                    cause);
+        }
+        if (!isMember()) {
+            log.warn(
+                    "this controller is no member of the group; it waits for mqadmin addController");
+        }
+        watch();
+    }
+
+    /** Polls, since Ratis mostly closes itself without telling the state machine. */
+    private void watch() {
+        if (isClosed) {
+            return;
+        }
+        if (!division().getInfo().getLifeCycleState().isClosingOrClosed()) {
+            CompletableFuture.delayedExecutor(CHECK_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                    .execute(this::watch);
+        } else if (link.isDismissed() || !isMember() && !newcomer.isNew()) {
+            ended.complete(null);
+        } else {
+            fail("Raft has stopped; the log file has the cause");
+        }
+    }
+
+    private boolean isMember() {
+        return members().containsKey(config.selfId());
+    }
+
+    private void fail(String reason) {
+        if (!isClosed) {
+            ended.completeExceptionally(
+                    new MqException(
+                            ErrorCategory.FAULT,
+                            "the controller in '"
+                                    + config.directory()
+                                    + "' can't go on: "
+                                    + reason));
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> ended() {
+        return ended;
+    }
+
+    @Override
+    public SortedMap<String, String> members() {
+        return roster.members();
+    }
+
+    @Override
+    public CompletableFuture<Void> addMember(String id, String address) {
+        return asLeader(() -> changes.add(id, address));
+    }
+
+    @Override
+    public CompletableFuture<Void> removeMember(String id) {
+        return asLeader(() -> changes.remove(id));
+    }
+
+    private CompletableFuture<Void> asLeader(Supplier<CompletableFuture<Void>> change) {
+        try {
+            return isLeading()
+                    ? change.get()
+                    : CompletableFuture.failedFuture(notLeader("another member leads"));
+        } catch (RequestRefused e) {
+            return CompletableFuture.failedFuture(e);
         }
     }
 
@@ -208,18 +267,18 @@ public final class RaftNode implements Consensus {
 
     @Override
     public boolean isLeading() {
-        DivisionInfo info = info();
-        return info.isLeader() && info.isLeaderReady();
+        DivisionInfo info = division().getInfo();
+        return info.isLeader() && info.isLeaderReady() && !ended.isDone();
     }
 
     @Override
     public Optional<String> leaderId() {
-        return Optional.ofNullable(info().getLeaderId()).map(RaftPeerId::toString);
+        return Optional.ofNullable(division().getInfo().getLeaderId()).map(RaftPeerId::toString);
     }
 
-    private DivisionInfo info() {
+    private RaftServer.Division division() {
         try {
-            return server.getDivision(groupId).getInfo();
+            return server.getDivision(groupId);
         } catch (IOException e) {
             throw new IllegalStateException("the controller is closed", e);
         }
@@ -234,6 +293,7 @@ public final class RaftNode implements Consensus {
     /** Leaves without a message to the others; they elect another leader if this was one. */
     @Override
     public void close() {
+        isClosed = true;
         try {
             server.close();
         } catch (IOException e) {

@@ -10,7 +10,7 @@ class LeaderContactTest {
 
     @Test
     void aMajorityProvesWhatWasAskedBeforeItsCalls() {
-        LeaderContact contact = new LeaderContact(5);
+        LeaderContact contact = inGroupOf(5);
         CompletableFuture<Void> early = contact.prove(100);
         CompletableFuture<Void> late = contact.prove(200);
 
@@ -26,7 +26,7 @@ class LeaderContactTest {
 
     @Test
     void repliesOfDifferentTermsProveNothing() {
-        LeaderContact contact = new LeaderContact(5);
+        LeaderContact contact = inGroupOf(5);
         CompletableFuture<Void> proof = contact.prove(100);
 
         contact.onReply("n1", 7, 150);
@@ -40,20 +40,24 @@ class LeaderContactTest {
 
     @Test
     void anOldProofDoesNotCountAgain() {
-        LeaderContact contact = new LeaderContact(3);
+        LeaderContact contact = inGroupOf(3);
         contact.onReply("n1", 7, 150);
 
         assertFalse(contact.prove(151).isDone());
-        assertTrue(new LeaderContact(1).prove(151).isDone());
+        assertTrue(inGroupOf(1).prove(151).isDone());
     }
 
     @Test
     void whoWaitsLearnsThatTheOfficeIsLost() {
-        LeaderContact contact = new LeaderContact(3);
+        LeaderContact contact = inGroupOf(3);
         CompletableFuture<Void> proof = contact.prove(100);
 
         contact.fail(RaftNode.notLeader("test"));
 
         assertTrue(proof.isCompletedExceptionally());
+    }
+
+    private static LeaderContact inGroupOf(int members) {
+        return new LeaderContact(others -> 2 * (others.size() + 1) > members);
     }
 }

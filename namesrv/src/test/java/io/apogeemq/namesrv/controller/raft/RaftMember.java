@@ -1,6 +1,7 @@
 package io.apogeemq.namesrv.controller.raft;
 
 import io.apogeemq.common.concurrent.BoundedExecutor;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.namesrv.controller.model.Command;
 import io.apogeemq.namesrv.controller.model.ControllerState;
 import io.apogeemq.namesrv.controller.model.Decision;
@@ -25,7 +26,12 @@ final class RaftMember implements AutoCloseable {
         client =
                 new RemotingClient(
                         ClientConfig.DEFAULT, loops, ProcessorTable.NONE, ConnectionListener.NONE);
-        node = new RaftNode(config, client);
+        try {
+            node = new RaftNode(config, client);
+        } catch (MqException e) {
+            closeThreads();
+            throw e;
+        }
         String address = config.peers().get(config.selfId());
         server =
                 new RemotingServer(
@@ -34,24 +40,34 @@ final class RaftMember implements AutoCloseable {
                         loops,
                         ProcessorTable.builder()
                                 .on(RequestCode.RAFT_MESSAGE, node::serve, executor)
+                                .on(RequestCode.CONTROLLER_STATUS, node::serve, executor)
                                 .build(),
                         ConnectionListener.NONE);
         server.start();
-        node.start(
-                new RaftListener() {
-                    @Override
-                    public void decided(
-                            Command command, ControllerState before, Decision decision) {}
+        try {
+            node.start(
+                    new RaftListener() {
+                        @Override
+                        public void decided(
+                                Command command, ControllerState before, Decision decision) {}
 
-                    @Override
-                    public void leaderChanged() {}
-                });
+                        @Override
+                        public void leaderChanged() {}
+                    });
+        } catch (MqException e) {
+            close();
+            throw e;
+        }
     }
 
     @Override
     public void close() {
         server.close();
         node.close();
+        closeThreads();
+    }
+
+    private void closeThreads() {
         client.close();
         executor.close();
         loops.close();

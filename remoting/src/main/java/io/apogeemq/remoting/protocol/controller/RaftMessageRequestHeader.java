@@ -11,20 +11,26 @@ import java.util.Objects;
  *
  * @param call which call of the Raft protocol it is
  * @param isNewcomer whether the sender began without data and has not caught up yet
+ * @param origin tells groups of one name apart; empty if the sender does not know it
  */
-public record RaftMessageRequestHeader(String call, boolean isNewcomer) implements CommandHeader {
+public record RaftMessageRequestHeader(String call, boolean isNewcomer, String origin)
+        implements CommandHeader {
     public RaftMessageRequestHeader {
         Objects.requireNonNull(call, "call");
+        Objects.requireNonNull(origin, "origin");
     }
 
     public static RaftMessageRequestHeader read(HeaderFields in) {
         return new RaftMessageRequestHeader(
-                in.requireString("call"), in.booleanOr("newcomer", false));
+                in.requireString("call"),
+                in.booleanOr("newcomer", false),
+                in.stringOr("origin", ""));
     }
 
     @Override
     public void write(HeaderWriter out) {
         out.put("call", call);
         out.put("newcomer", isNewcomer);
+        out.put("origin", origin);
     }
 }

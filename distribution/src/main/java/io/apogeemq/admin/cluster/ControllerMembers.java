@@ -1,0 +1,89 @@
+package io.apogeemq.admin.cluster;
+
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.commons.cli.Options;
+
+/** Shows, adds and removes controllers. Threads: confined to the main thread. */
+public final class ControllerMembers {
+    private ControllerMembers() {}
+
+    public static Command show() {
+        return new Command(
+                Subject.CLUSTER,
+                "getControllerMetaData",
+                "show the controllers and their leader",
+                options(),
+                List.of("-a localhost:9878"),
+                call -> print(call, call.controllers().metadata(controller(call))));
+    }
+
+    public static Command add() {
+        return new Command(
+                Subject.CLUSTER,
+                "addController",
+                "add a running, empty controller to the group",
+                memberOptions()
+                        .addOption(OptionTexts.required("p", "peerAddress", "its host:port")),
+                List.of("-a localhost:9878 -i n1 -p localhost:9868"),
+                ControllerMembers::runAdd);
+    }
+
+    public static Command remove() {
+        return new Command(
+                Subject.CLUSTER,
+                "removeController",
+                "remove a controller from the group",
+                memberOptions(),
+                List.of("-a localhost:9878 -i n1"),
+                ControllerMembers::runRemove);
+    }
+
+    private static Options options() {
+        return new Options()
+                .addOption(OptionTexts.required("a", "controllerAddress", "any member, host:port"));
+    }
+
+    private static Options memberOptions() {
+        return options().addOption(OptionTexts.required("i", "id", "its controllerDLegerSelfId"));
+    }
+
+    private static String controller(Invocation call) {
+        return call.arguments().require("controllerAddress");
+    }
+
+    private static void runAdd(Invocation call) {
+        String id = call.arguments().require("id");
+        String address = call.arguments().require("peerAddress");
+        print(call, call.controllers().add(controller(call), id, address));
+    }
+
+    private static void runRemove(Invocation call) {
+        String id = call.arguments().require("id");
+        print(call, call.controllers().remove(controller(call), id));
+    }
+
+    private static void print(Invocation call, ControllerMetadataResponseHeader group) {
+        List<String> peers =
+                Stream.of(group.peers().split(";")).filter(peer -> !peer.isEmpty()).toList();
+        call.answer(
+                json ->
+                        json.beginObject()
+                                .member("group", group.group())
+                                .member("leaderAddress", group.controllerLeaderAddress())
+                                .member("leaderId", group.controllerLeaderId())
+                                .strings("peers", peers)
+                                .endObject(),
+                out -> {
+                    out.println("#ControllerGroup\t" + group.group());
+                    out.println("#ControllerLeaderId\t" + group.controllerLeaderId());
+                    out.println("#ControllerLeaderAddress\t" + group.controllerLeaderAddress());
+                    peers.forEach(peer -> out.println("#Peer:\t" + peer));
+                });
+    }
+}

@@ -1,0 +1,84 @@
+package io.apogeemq.namesrv.controller;
+
+import io.apogeemq.namesrv.controller.raft.Consensus;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.controller.ControllerMemberRequestHeader;
+import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestRefused;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Shows and changes which controllers form the group. Threads: any; changes block. */
+final class MemberProcessor {
+    private static final Logger log = LoggerFactory.getLogger(MemberProcessor.class);
+    private static final Pattern ADDRESS = Pattern.compile("[^;\\s]{1,255}:([1-9][0-9]{0,4})");
+    private static final int MAX_PORT = 65_535;
+
+    private final String group;
+    private final Consensus raft;
+
+    MemberProcessor(String group, Consensus raft) {
+        this.group = group;
+        this.raft = raft;
+    }
+
+    /** CONTROLLER_GET_METADATA_INFO (1005): any member answers. */
+    void metadata(RemotingCommand request, Reply reply) {
+        describe(reply);
+    }
+
+    /** CONTROLLER_ADD_MEMBER (30020). */
+    void add(RemotingCommand request, Reply reply) {
+        var header = ControllerMemberRequestHeader.read(request.fields());
+        Matcher address = ADDRESS.matcher(header.address());
+        if (!address.matches() || Integer.parseInt(address.group(1)) > MAX_PORT) {
+            throw new RequestRefused(
+                    ResponseCode.CONTROLLER_INVALID_REQUEST,
+                    "address '" + header.address() + "' is not host:port");
+        }
+        answer(raft.addMember(header.id(), header.address()), reply);
+    }
+
+    /** CONTROLLER_REMOVE_MEMBER (30021). */
+    void remove(RemotingCommand request, Reply reply) {
+        answer(raft.removeMember(ControllerMemberRequestHeader.read(request.fields()).id()), reply);
+    }
+
+    private void answer(CompletableFuture<Void> change, Reply reply) {
+        change.whenComplete(
+                (done, failure) -> {
+                    Throwable cause =
+                            failure instanceof CompletionException ? failure.getCause() : failure;
+                    if (cause == null) {
+                        log.info("the controllers have changed members={}", raft.members());
+                        describe(reply);
+                    } else if (cause instanceof RequestRefused refused) {
+                        reply.fail(refused.responseCode(), refused.getMessage());
+                    } else {
+                        reply.fail(ResponseCode.SYSTEM_ERROR, cause.toString());
+                    }
+                });
+    }
+
+    private void describe(Reply reply) {
+        SortedMap<String, String> members = raft.members();
+        String leader = raft.leaderId().filter(members::containsKey).orElse("");
+        StringBuilder peers = new StringBuilder();
+        members.forEach((id, address) -> peers.append(id).append(':').append(address).append(';'));
+        var header =
+                new ControllerMetadataResponseHeader(
+                        group,
+                        leader,
+                        members.getOrDefault(leader, ""),
+                        raft.isLeading(),
+                        peers.toString());
+        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, header));
+    }
+}

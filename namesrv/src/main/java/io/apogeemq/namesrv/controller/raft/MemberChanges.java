@@ -1,0 +1,158 @@
+package io.apogeemq.namesrv.controller.raft;
+
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.server.RequestRefused;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.server.RaftServer;
+
+/**
+ * Adds or removes one member through Ratis' joint consensus. A change that leaves no working majority
+ * could not be undone, so all future members are asked first.
+ *
+ * <p>Threads: safe for any thread; blocks while it asks. Errors: {@link RequestRefused}.
+ */
+final class MemberChanges {
+    private final RaftConfig config;
+    private final Caller client;
+    private final GroupIdentity identity;
+    private final Roster roster;
+    private final Supplier<RaftServer.Division> division;
+
+    MemberChanges(
+            RaftConfig config,
+            Caller client,
+            GroupIdentity identity,
+            Roster roster,
+            Supplier<RaftServer.Division> division) {
+        this.config = config;
+        this.client = client;
+        this.identity = identity;
+        this.roster = roster;
+        this.division = division;
+    }
+
+    CompletableFuture<Void> add(String id, String address) {
+        SortedMap<String, String> before = roster.members();
+        if (!before.getOrDefault(id, address).equals(address)) {
+            throw refused(
+                    "controller '%s' is a member at '%s'; choose another id", id, before.get(id));
+        }
+        SortedMap<String, String> after = new TreeMap<>(before);
+        after.put(id, address);
+        Map<String, PeerStatus> answers = ask(after);
+        if (!answers.containsKey(id)) {
+            throw refused("controller '%s' does not answer at '%s'; start it first", id, address);
+        }
+        for (PeerStatus peer : answers.values()) {
+            if (!peer.listed().getOrDefault(id, address).equals(address)) {
+                throw refused(
+                        "controllerDLegerPeers of '%s' has '%s' at '%s', not at '%s'; correct it and"
+                                + " restart that controller",
+                        peer.id(), id, peer.listed().get(id), address);
+            }
+        }
+        return change(before, after, answers);
+    }
+
+    CompletableFuture<Void> remove(String id) {
+        SortedMap<String, String> before = roster.members();
+        SortedMap<String, String> after = new TreeMap<>(before);
+        if (after.remove(id) == null) {
+            throw refused("'%s' is none of the controllers %s", id, before.keySet());
+        }
+        if (after.isEmpty()) {
+            throw refused("'%s' is the last controller; add another one first", id);
+        }
+        return change(before, after, ask(after));
+    }
+
+    private Map<String, PeerStatus> ask(Map<String, String> members) {
+        Map<String, PeerStatus> answers = PeerStatus.ask(client, members);
+        answers.forEach((id, peer) -> requireFit(id, members.get(id), peer));
+        return answers;
+    }
+
+    private void requireFit(String id, String address, PeerStatus peer) {
+        if (peer.equals(PeerStatus.UNSUPPORTED)) {
+            throw refused("'%s' is no controller, or must be upgraded first", address);
+        }
+        if (!peer.id().equals(id) || !peer.group().equals(config.group())) {
+            throw refused(
+                    "'%s' is controller '%s' of group '%s', not '%s' of '%s'",
+                    address, peer.id(), peer.group(), id, config.group());
+        }
+        if (identity.isForeign(peer.origin())) {
+            throw refused(
+                    "controller '%s' has the data of another group; start it with an empty"
+                            + " controllerStorePath and all members in controllerDLegerPeers",
+                    id);
+        }
+    }
+
+    private CompletableFuture<Void> change(
+            Map<String, String> before,
+            Map<String, String> after,
+            Map<String, PeerStatus> answers) {
+        Set<String> voters = new TreeSet<>(answers.keySet());
+        // Ratis lets an added member catch up first.
+        voters.removeIf(id -> before.containsKey(id) && answers.get(id).isNewcomer());
+        if (2 * voters.size() <= after.size()) {
+            throw refused(
+                    "no majority would be left: of %s only %s run and have caught up; start or"
+                            + " remove the others first",
+                    after.keySet(), voters);
+        }
+        var arguments =
+                SetConfigurationRequest.Arguments.newBuilder()
+                        .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                        .setServersInCurrentConf(Roster.peers(before))
+                        .setServersInNewConf(Roster.peers(after))
+                        .build();
+        RaftServer.Division self = division.get();
+        var request =
+                new SetConfigurationRequest(
+                        ClientId.randomId(),
+                        self.getId(),
+                        self.getMemberId().getGroupId(),
+                        0,
+                        arguments);
+        try {
+            return self.getRaftServer()
+                    .setConfigurationAsync(request)
+                    .handle(MemberChanges::outcome);
+        } catch (IOException e) {
+            throw unconfirmed(e);
+        }
+    }
+
+    private static Void outcome(RaftClientReply reply, Throwable failure) {
+        if (failure != null || !reply.isSuccess()) {
+            throw unconfirmed(failure == null ? reply.getException() : failure);
+        }
+        return null;
+    }
+
+    private static RequestRefused unconfirmed(Throwable cause) {
+        return new RequestRefused(
+                ResponseCode.SYSTEM_BUSY,
+                "the change is not confirmed, but may still take effect; check with"
+                        + " getControllerMetaData and repeat it: "
+                        + cause);
+    }
+
+    private static RequestRefused refused(String format, Object... values) {
+        return new RequestRefused(
+                ResponseCode.CONTROLLER_INVALID_REQUEST, String.format(format, values));
+    }
+}

@@ -1,0 +1,90 @@
+package io.apogeemq.namesrv.controller.raft;
+
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.server.RequestRefused;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * What a controller says about itself: the JSON response to CONTROLLER_STATUS (30022).
+ *
+ * @param origin see {@link GroupIdentity}
+ * @param members addresses by id of its group
+ * @param listed addresses by id in its settings
+ */
+record PeerStatus(
+        String group,
+        String id,
+        String origin,
+        boolean isNewcomer,
+        Map<String, String> members,
+        Map<String, String> listed)
+        implements JsonBody {
+
+    /** A controller of an older release: it runs, but does not know the request. */
+    static final PeerStatus UNSUPPORTED = new PeerStatus("", "", "", true, Map.of(), Map.of());
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    /** Asks all at once and waits. Those that don't answer are left out. */
+    static Map<String, PeerStatus> ask(Caller client, Map<String, String> addresses) {
+        Map<String, PeerStatus> answers = new ConcurrentHashMap<>();
+        List<CompletableFuture<Void>> calls = new ArrayList<>();
+        for (Map.Entry<String, String> peer : addresses.entrySet()) {
+            var request =
+                    RemotingCommand.request(RequestCode.CONTROLLER_STATUS, CommandHeader.EMPTY);
+            calls.add(
+                    client.call(peer.getValue(), request, TIMEOUT)
+                            .thenApply(PeerStatus::read)
+                            .thenAccept(status -> answers.put(peer.getKey(), status))
+                            .exceptionally(noAnswer -> null));
+        }
+        calls.forEach(CompletableFuture::join);
+        return answers;
+    }
+
+    private static PeerStatus read(RemotingCommand response) {
+        try {
+            if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+                return UNSUPPORTED;
+            }
+            if (response.code() != ResponseCode.SUCCESS) {
+                throw new RequestRefused(response.code(), response.remark());
+            }
+            JsonObject in = WireJson.object(response.bodyBytes());
+            return new PeerStatus(
+                    in.requireString("group"),
+                    in.requireString("id"),
+                    in.requireString("origin"),
+                    in.booleanOr("newcomer", true),
+                    in.objectOrEmpty("members").toTexts(),
+                    in.objectOrEmpty("listed").toTexts());
+        } finally {
+            response.release();
+        }
+    }
+
+    @Override
+    public void write(JsonOut out) {
+        out.beginObject()
+                .member("group", group)
+                .member("id", id)
+                .texts("listed", listed)
+                .texts("members", members)
+                .member("newcomer", isNewcomer)
+                .member("origin", origin)
+                .endObject();
+    }
+}

@@ -1,0 +1,74 @@
+package io.apogeemq.namesrv.controller.raft;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftConfiguration;
+
+/**
+ * The members of the group and their addresses. The log says who is a member. An address in the
+ * settings overrides the one in the log, so that a group can move without a majority.
+ *
+ * <p>Threads: safe for any thread.
+ */
+final class Roster {
+    private final RaftConfig config;
+    private final Supplier<RaftConfiguration> logged;
+    private final Map<String, String> learned = new ConcurrentHashMap<>();
+
+    Roster(RaftConfig config, Supplier<RaftConfiguration> logged) {
+        this.config = config;
+        this.logged = logged;
+    }
+
+    static List<RaftPeer> peers(Map<String, String> addresses) {
+        List<RaftPeer> peers = new ArrayList<>();
+        addresses.forEach(
+                (id, address) ->
+                        peers.add(RaftPeer.newBuilder().setId(id).setAddress(address).build()));
+        return peers;
+    }
+
+    /** Addresses by id; during a change, of those who remain after it. */
+    SortedMap<String, String> members() {
+        SortedMap<String, String> members = new TreeMap<>();
+        for (RaftPeer peer : logged.get().getCurrentPeers()) {
+            String id = peer.getId().toString();
+            members.put(id, config.peers().getOrDefault(id, peer.getAddress()));
+        }
+        return members;
+    }
+
+    /** Ratis names the peers of each configuration, and those that are about to be added. */
+    void learn(Collection<RaftPeer> peers) {
+        peers.forEach(peer -> learned.put(peer.getId().toString(), peer.getAddress()));
+    }
+
+    Optional<String> address(String id) {
+        return Optional.ofNullable(config.peers().getOrDefault(id, learned.get(id)));
+    }
+
+    /** Whether these and this member are a majority; during a change, both before and after it. */
+    boolean isMajorityWith(Set<String> others) {
+        RaftConfiguration now = logged.get();
+        return isMajority(others, now.getCurrentPeers())
+                && (now.getPreviousPeers().isEmpty() || isMajority(others, now.getPreviousPeers()));
+    }
+
+    private boolean isMajority(Set<String> others, Collection<RaftPeer> voters) {
+        long votes =
+                voters.stream()
+                        .map(peer -> peer.getId().toString())
+                        .filter(id -> id.equals(config.selfId()) || others.contains(id))
+                        .count();
+        return 2 * votes > voters.size();
+    }
+}
