@@ -167,10 +167,16 @@ class SendRetryTest {
 
     @Test
     void keepsToOneDeadlineOverAllAttempts() {
-        a.always(FakeBroker.silence());
-        b.always(FakeBroker.silence());
         try (Producer producer =
                 builder().retries(16).sendTimeout(Duration.ofMillis(400)).build()) {
+            // Finding the route and connecting could use up the deadline before anything is sent.
+            for (String broker : List.of("broker-a", "broker-b")) {
+                await().atMost(Duration.ofSeconds(60))
+                        .ignoreExceptions()
+                        .untilAsserted(() -> producer.send(MESSAGE, toBroker(broker)));
+            }
+            a.always(FakeBroker.silence());
+            b.always(FakeBroker.silence());
             long began = System.nanoTime();
 
             SendFailedException error =

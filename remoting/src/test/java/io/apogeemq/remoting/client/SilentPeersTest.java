@@ -126,7 +126,10 @@ class SilentPeersTest {
         assertInstanceOf(RemotingException.TimedOut.class, failure(call(ECHO, SHORT)));
         assertInstanceOf(RemotingException.TimedOut.class, failure(call(ECHO, SHORT)));
 
-        assertAnswers();
+        // Each call is delayed both ways: together over twice the silence timeout.
+        for (int i = 0; i < 4; i++) {
+            assertAnswers();
+        }
         assertEquals(1, proxy.accepted());
     }
 
