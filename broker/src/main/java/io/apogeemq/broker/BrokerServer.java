@@ -167,7 +167,7 @@ public final class BrokerServer implements AutoCloseable {
     public void start() {
         store.get().start();
         if (freePorts != null) {
-            freePorts.close();
+            freePorts.handOver();
         }
         if (term != null) {
             term.start();

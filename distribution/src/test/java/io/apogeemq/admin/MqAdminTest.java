@@ -3,9 +3,8 @@ package io.apogeemq.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.remoting.server.TestPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -198,7 +197,7 @@ class MqAdminTest {
     void failsWithOneLineWhenNobodyListens() throws IOException {
         CommandLineRun run =
                 CommandLineRun.in(
-                        Map.of("NAMESRV_ADDR", "127.0.0.1:" + unusedPort()), "clusterList");
+                        Map.of("NAMESRV_ADDR", "127.0.0.1:" + TestPorts.next()), "clusterList");
 
         assertEquals(1, run.exitCode());
         assertEquals("", run.out());
@@ -209,7 +208,7 @@ class MqAdminTest {
     @Test
     void showsTheTraceOnlyWhenAsked() throws IOException {
         CommandLineRun run =
-                CommandLineRun.of("topicList", "-n", "127.0.0.1:" + unusedPort(), "--verbose");
+                CommandLineRun.of("topicList", "-n", "127.0.0.1:" + TestPorts.next(), "--verbose");
 
         assertEquals(1, run.exitCode());
         assertTrue(run.err().contains("\tat "), run.err());
@@ -222,11 +221,5 @@ class MqAdminTest {
 
         assertEquals(2, run.exitCode());
         assertTrue(run.errLines().get(0).contains("--offset needs --queueId"), run.err());
-    }
-
-    private static int unusedPort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.apogeemq.e2e;
 
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.config.ConfigFile;
+import io.apogeemq.remoting.server.TestPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,7 +25,7 @@ public final class ApacheBroker implements AutoCloseable {
     public ApacheBroker(Path folder, String nameServers, Map<String, String> settings) {
         this.folder = folder;
         this.nameServers = nameServers;
-        int port = Ports.free();
+        int port = TestPorts.next();
         this.address = "127.0.0.1:" + port;
         Map<String, String> all = new TreeMap<>(settings);
         all.put("listenPort", Integer.toString(port));

@@ -1,5 +1,6 @@
 package io.apogeemq.e2e;
 
+import io.apogeemq.remoting.server.TestPorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -7,7 +8,7 @@ import java.util.TreeMap;
 
 /** Apache's own NameServer and broker, release 5.5, as processes with small heaps. */
 public final class ApacheServers implements Servers {
-    private final int namesrvPort = Ports.free();
+    private final int namesrvPort = TestPorts.next();
     private final OsProcess namesrv;
     private final ApacheBroker broker;
 

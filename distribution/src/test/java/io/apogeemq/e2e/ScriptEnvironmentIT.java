@@ -3,6 +3,7 @@ package io.apogeemq.e2e;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.remoting.server.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +80,7 @@ class ScriptEnvironmentIT {
         assertWrites("broker", "listenPort=0" + local, "data/store");
         assertWrites(
                 "controller",
-                "controllerDLegerPeers=n0-127.0.0.1:" + Ports.free(),
+                "controllerDLegerPeers=n0-127.0.0.1:" + TestPorts.next(),
                 "data/controller");
     }
 

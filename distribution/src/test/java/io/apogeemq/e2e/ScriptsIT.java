@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.remoting.server.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -37,7 +38,7 @@ class ScriptsIT {
     private static Install install;
 
     private final List<OsProcess> started = new ArrayList<>();
-    private final int port = Ports.free();
+    private final int port = TestPorts.next();
     private int runs;
 
     @BeforeAll
@@ -105,7 +106,7 @@ class ScriptsIT {
 
     @Test
     void standaloneStartsBoth() {
-        int namesrvPort = Ports.free();
+        int namesrvPort = TestPorts.next();
         List<String> words = new ArrayList<>(brokerSettings("both"));
         words.addAll(0, List.of("-n", Integer.toString(namesrvPort)));
 
@@ -197,7 +198,7 @@ class ScriptsIT {
     void aStoreThatIsInUseIsNamed() {
         startBroker("owner", Map.of());
         List<String> words = new ArrayList<>(brokerSettings("owner"));
-        words.add("listenPort=" + Ports.free());
+        words.add("listenPort=" + TestPorts.next());
 
         OsProcess refused = finished(command("mqbroker", words));
 
@@ -380,12 +381,12 @@ class ScriptsIT {
                         Map.of(),
                         "sh",
                         another.script("mqnamesrv").toString(),
-                        "listenPort=" + Ports.free());
+                        "listenPort=" + TestPorts.next());
         awaitBoot(spared);
         Path link = Files.createSymbolicLink(FOLDER.resolve("link to the install"), install.home());
         OsProcess broker = startBroker("ours", Map.of("APOGEE_HOME", link.toString()));
         OsProcess namesrv =
-                startWithWords(Map.of(), "mqnamesrv", List.of("listenPort=" + Ports.free()));
+                startWithWords(Map.of(), "mqnamesrv", List.of("listenPort=" + TestPorts.next()));
 
         OsProcess brokerStop = finished("sh", script("mqshutdown"), "broker");
         OsProcess namesrvStop = finished("sh", script("mqshutdown"), "namesrv");

@@ -1,5 +1,6 @@
 package io.apogeemq.e2e;
 
+import io.apogeemq.remoting.server.TestPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -60,7 +61,7 @@ public final class ServerProcess implements AutoCloseable {
 
     private static ServerProcess namesrv(
             Install install, Path folder, Map<String, String> settings, String javaOptions) {
-        int port = Ports.free();
+        int port = TestPorts.next();
         Map<String, String> all = new TreeMap<>(settings);
         all.put("listenPort", Integer.toString(port));
         return new ServerProcess(Host.LOCAL, install, "mqnamesrv", folder, port, all, javaOptions)
@@ -70,7 +71,7 @@ public final class ServerProcess implements AutoCloseable {
     /** A single controller that is ready. */
     public static ServerProcess controller(
             Host host, Install install, Path folder, String javaOptions) {
-        int port = Ports.free();
+        int port = TestPorts.next();
         return controller(
                 host, install, folder, "n0", port, "n0-" + host.ip() + ":" + port, javaOptions);
     }
@@ -120,7 +121,7 @@ public final class ServerProcess implements AutoCloseable {
             String nameServers,
             Map<String, String> settings,
             String javaOptions) {
-        int port = Ports.free();
+        int port = TestPorts.next();
         Map<String, String> all = new TreeMap<>(settings);
         all.put("brokerName", folder.getFileName().toString());
         all.putIfAbsent("brokerIP1", host.ip());

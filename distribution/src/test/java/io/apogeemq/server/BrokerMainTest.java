@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.config.ConfigFile;
-import io.apogeemq.e2e.Ports;
+import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreConfig;
 import io.apogeemq.store.dispatch.ArrivalListener;
@@ -154,7 +154,7 @@ class BrokerMainTest {
     @Test
     void saysThatThePortForSlavesIsTaken() throws IOException {
         try (ServerSocket taken =
-                new ServerSocket(Ports.free() + 1, 1, InetAddress.getByName("127.0.0.1"))) {
+                new ServerSocket(TestPorts.next() + 1, 1, InetAddress.getByName("127.0.0.1"))) {
             int exit = run("listenPort=" + (taken.getLocalPort() - 1), "bindAddress=127.0.0.1");
 
             assertEquals(4, exit);
@@ -165,7 +165,7 @@ class BrokerMainTest {
     @Test
     void saysThatThePortIsTaken() throws IOException {
         try (ServerSocket taken =
-                new ServerSocket(Ports.free(), 1, InetAddress.getByName("127.0.0.1"))) {
+                new ServerSocket(TestPorts.next(), 1, InetAddress.getByName("127.0.0.1"))) {
             int port = taken.getLocalPort();
 
             int exit = run("listenPort=" + port, "bindAddress=127.0.0.1");

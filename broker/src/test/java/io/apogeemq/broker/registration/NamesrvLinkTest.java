@@ -17,6 +17,7 @@ import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,7 +86,7 @@ class NamesrvLinkTest {
     private static RemotingServer namesrv(EventLoops loops) {
         RemotingServer server =
                 new RemotingServer(
-                        ServerConfig.onPort(0),
+                        ServerConfig.onPort(TestPorts.next()),
                         loops,
                         ProcessorTable.builder()
                                 .on(

@@ -24,6 +24,7 @@ import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -252,10 +253,7 @@ class NamesrvRegistrationTest {
 
     @Test
     void registersAtARestartedNameServerWithinSeconds() {
-        int port;
-        try (ToyNamesrv probe = new ToyNamesrv(0)) {
-            port = Integer.parseInt(probe.address().split(":")[1]);
-        }
+        int port = TestPorts.next();
         try (BrokerFixture broker =
                 BrokerFixture.registeringOften(directory, "namesrvAddr=127.0.0.1:" + port)) {
             assertEquals(0, broker.broker().registeredCount());

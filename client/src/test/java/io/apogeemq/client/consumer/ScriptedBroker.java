@@ -31,6 +31,7 @@ import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.ByteArrayOutputStream;
@@ -116,7 +117,9 @@ final class ScriptedBroker implements AutoCloseable {
                         .on(RequestCode.LOCK_BATCH_MQ, this::lock)
                         .on(RequestCode.UNLOCK_BATCH_MQ, this::unlock)
                         .build();
-        server = new RemotingServer(ServerConfig.onPort(0), loops, table, new Clients());
+        server =
+                new RemotingServer(
+                        ServerConfig.onPort(TestPorts.next()), loops, table, new Clients());
         server.start();
     }
 

@@ -18,6 +18,7 @@ import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.nio.ByteBuffer;
@@ -107,7 +108,9 @@ public final class FakeBroker implements AutoCloseable {
                         .on(RequestCode.GET_CONSUMER_LIST_BY_GROUP, this::members)
                         .on(RequestCode.QUERY_MESSAGE, (request, reply) -> query.on(request, reply))
                         .build();
-        server = new RemotingServer(ServerConfig.onPort(0), loops, table, new Connections());
+        server =
+                new RemotingServer(
+                        ServerConfig.onPort(TestPorts.next()), loops, table, new Connections());
         server.start();
         address = "127.0.0.1:" + server.port();
     }

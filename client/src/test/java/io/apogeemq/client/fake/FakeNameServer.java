@@ -12,6 +12,7 @@ import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,12 @@ public final class FakeNameServer implements AutoCloseable {
                         .on(RequestCode.GET_ROUTEINFO_BY_TOPIC, this::route)
                         .on(RequestCode.GET_BROKER_CLUSTER_INFO, this::cluster)
                         .build();
-        server = new RemotingServer(ServerConfig.onPort(0), loops, table, ConnectionListener.NONE);
+        server =
+                new RemotingServer(
+                        ServerConfig.onPort(TestPorts.next()),
+                        loops,
+                        table,
+                        ConnectionListener.NONE);
         server.start();
         address = "127.0.0.1:" + server.port();
     }

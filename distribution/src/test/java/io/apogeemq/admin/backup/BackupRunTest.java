@@ -13,11 +13,11 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.e2e.Ports;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
+import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.server.StandaloneServer;
 import io.apogeemq.store.StoreException;
 import io.apogeemq.store.file.StoreLayout;
@@ -287,7 +287,7 @@ class BackupRunTest {
     }
 
     private void startOn(Path store, String... settings) {
-        int port = Ports.free();
+        int port = TestPorts.next();
         List<String> words =
                 new ArrayList<>(
                         List.of(

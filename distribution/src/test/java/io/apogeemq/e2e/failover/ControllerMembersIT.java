@@ -9,12 +9,12 @@ import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
-import io.apogeemq.e2e.Ports;
 import io.apogeemq.e2e.ServerProcess;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.controller.ApplyBrokerIdRequestHeader;
+import io.apogeemq.remoting.server.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,8 @@ class ControllerMembersIT {
     private static final String JAVA_OPTIONS = "-XX:TieredStopAtLevel=1";
 
     private final Path folder = Install.folderFor(ControllerMembersIT.class);
-    private final List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
+    private final List<Integer> ports =
+            List.of(TestPorts.next(), TestPorts.next(), TestPorts.next());
     private final List<ServerProcess> started = new ArrayList<>();
 
     @AfterEach

@@ -5,8 +5,8 @@ import io.apogeemq.e2e.ApacheBroker;
 import io.apogeemq.e2e.ApacheTools;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
-import io.apogeemq.e2e.Ports;
 import io.apogeemq.e2e.ServerProcess;
+import io.apogeemq.remoting.server.TestPorts;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Apache's brokers in controller mode, and its mqadmin, with our controller inside our name server. */
 class ControllerIT {
     private static final Path FOLDER = Install.folderFor(ControllerIT.class);
-    private static final String CONTROLLER = "127.0.0.1:" + Ports.free();
+    private static final String CONTROLLER = "127.0.0.1:" + TestPorts.next();
 
     private static ServerProcess namesrv;
     private static ApacheBroker one;

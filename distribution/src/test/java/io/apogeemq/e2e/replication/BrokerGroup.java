@@ -12,7 +12,6 @@ import io.apogeemq.client.producer.TransactionChecker;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.QueuePermission;
-import io.apogeemq.e2e.Ports;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.namesrv.controller.ControllerConfig;
@@ -37,6 +36,7 @@ import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.InFlightLimits;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.remoting.transport.ConnectionOptions;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.store.file.StoreFiles;
@@ -102,7 +102,7 @@ final class BrokerGroup implements AutoCloseable {
         List<String> words =
                 new ArrayList<>(
                         List.of(
-                                "listenPort=" + Ports.free(), // it is bound again for each role
+                                "listenPort=" + TestPorts.next(), // it is bound again for each role
                                 "brokerIP1=127.0.0.1",
                                 "bindAddress=127.0.0.1",
                                 "brokerName=group",
@@ -155,7 +155,7 @@ final class BrokerGroup implements AutoCloseable {
     /** Address of the only controller, which is started on first use. */
     String controllerAddress() {
         if (controller == null) {
-            String address = "127.0.0.1:" + Ports.free();
+            String address = "127.0.0.1:" + TestPorts.next();
             int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
             controller =
                     new ControllerServer(

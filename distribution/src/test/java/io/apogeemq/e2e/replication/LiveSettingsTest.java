@@ -12,7 +12,7 @@ import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendStatus;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
-import io.apogeemq.e2e.Ports;
+import io.apogeemq.remoting.server.TestPorts;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
@@ -63,7 +63,7 @@ class LiveSettingsTest {
     @Test
     void advertisesTheAddressThatAContainerIsMappedTo() {
         BrokerServer broker = group.start("a");
-        int mapped = Ports.free();
+        int mapped = TestPorts.next();
 
         String remark =
                 admin.cluster()
@@ -82,7 +82,7 @@ class LiveSettingsTest {
 
     @Test
     void startsWithAnAdvertisedPort() {
-        int mapped = Ports.free();
+        int mapped = TestPorts.next();
         BrokerServer broker = group.start("a", "advertisedPort=" + mapped);
 
         awaitRoute("127.0.0.1:" + mapped);

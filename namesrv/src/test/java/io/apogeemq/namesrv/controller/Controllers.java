@@ -2,7 +2,6 @@ package io.apogeemq.namesrv.controller;
 
 import static org.awaitility.Awaitility.await;
 
-import io.apogeemq.namesrv.FreePorts;
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
 import io.apogeemq.namesrv.controller.raft.RaftNode;
 import io.apogeemq.remoting.client.ClientConfig;
@@ -16,6 +15,7 @@ import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ final class Controllers implements AutoCloseable {
         this.folder = folder;
         this.allowsUnclean = allowsUnclean;
         for (int i = 0; i < members; i++) {
-            peers.put("n" + i, "127.0.0.1:" + FreePorts.next());
+            peers.put("n" + i, "127.0.0.1:" + TestPorts.next());
         }
         peers.keySet().forEach(this::start);
     }

@@ -24,6 +24,7 @@ import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.time.Duration;
 import java.util.List;
@@ -59,7 +60,7 @@ final class FakeBroker implements AutoCloseable {
         this.controllers = controllers;
         this.server =
                 new RemotingServer(
-                        ServerConfig.onPort(0),
+                        ServerConfig.onPort(TestPorts.next()),
                         loops,
                         ProcessorTable.builder()
                                 .on(

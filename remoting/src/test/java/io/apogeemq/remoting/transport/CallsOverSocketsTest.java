@@ -17,6 +17,7 @@ import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.server.TestPorts;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +57,10 @@ class CallsOverSocketsTest {
                         .build();
         server =
                 new RemotingServer(
-                        ServerConfig.onPort(0), loops, processors, ConnectionListener.NONE);
+                        ServerConfig.onPort(TestPorts.next()),
+                        loops,
+                        processors,
+                        ConnectionListener.NONE);
         server.start();
         address = "127.0.0.1:" + server.port();
         client =

@@ -163,7 +163,7 @@ final class GroupStateMachine extends BaseStateMachine {
         listener.leaderChanged();
     }
 
-    /** Ratis would go on answering heartbeats, and refuse every further entry. */
+    /** Ratis may go on answering heartbeats, and refuse every further entry. */
     @Override
     public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
         onLogFailure.accept(cause);

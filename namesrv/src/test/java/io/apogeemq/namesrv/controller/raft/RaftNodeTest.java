@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.error.MqException;
-import io.apogeemq.namesrv.FreePorts;
 import io.apogeemq.namesrv.controller.model.Answer;
 import io.apogeemq.namesrv.controller.model.ApplyBrokerId;
 import io.apogeemq.namesrv.controller.model.ControllerState;
+import io.apogeemq.remoting.server.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -213,8 +213,8 @@ class RaftNodeTest {
         ControllerState expected = stoppedSingleMember(); // so there is a snapshot to install
         start("n0");
         RaftNode first = leader().node;
-        peers.put("n1", "127.0.0.1:" + FreePorts.next());
-        peers.put("n2", "127.0.0.1:" + FreePorts.next());
+        peers.put("n1", "127.0.0.1:" + TestPorts.next());
+        peers.put("n2", "127.0.0.1:" + TestPorts.next());
         assertFails("last controller", first.removeMember("n0"));
         assertFails("none of the controllers", first.removeMember("n1"));
         assertFails("start it first", first.addMember("n1", peers.get("n1")));
@@ -314,7 +314,7 @@ class RaftNodeTest {
 
     private void choosePorts(int members) {
         for (int i = 0; i < members; i++) {
-            peers.put("n" + i, "127.0.0.1:" + FreePorts.next());
+            peers.put("n" + i, "127.0.0.1:" + TestPorts.next());
         }
     }
 
