@@ -206,7 +206,7 @@ final class PropertyRewrite {
      * @throws IllegalMessage if there is no room for that, or nobody could end the transaction
      */
     void addTransaction(String topic, int queueId) {
-        if (PropertyScanner.find(out, 0, length, PRODUCER_GROUP) == PropertyScanner.NOT_FOUND) {
+        if (!has(PRODUCER_GROUP)) {
             throw IllegalMessage.transactionWithoutGroup();
         }
         append(TRANSACTION_ID, uniqueKey().getBytes(StandardCharsets.UTF_8));
@@ -257,7 +257,24 @@ final class PropertyRewrite {
         return (int) delayLevel;
     }
 
-    /** Whether this is the half message of a transaction. */
+    /**
+     * Whether this is a half message. A committed one that is sent on is marked like one, but names the
+     * group of its first producer, where a transactional producer puts its own.
+     */
+    boolean opensTransaction(String producerGroup) {
+        if (!isTransactional) {
+            return false;
+        }
+        boolean wasReceived = has(TRANSACTION_ID) || has(REAL_TOPIC);
+        return !wasReceived
+                || PropertyScanner.text(out, 0, length, PRODUCER_GROUP).equals(producerGroup);
+    }
+
+    private boolean has(byte[] name) {
+        return PropertyScanner.find(out, 0, length, name) != PropertyScanner.NOT_FOUND;
+    }
+
+    /** Whether the message is marked as part of a transaction. */
     boolean isTransactional() {
         return isTransactional;
     }

@@ -196,7 +196,9 @@ public final class SendProcessor implements RequestProcessor {
                         ? properties.limitDelayLevel(config.delayLevels())
                         : 0;
         long dueMillis = level > 0 ? NOW : dueMillis(header.topic(), properties);
-        boolean isHalf = properties.isTransactional() && !TopicName.isRetry(header.topic());
+        boolean isHalf =
+                properties.opensTransaction(header.producerGroup())
+                        && !TopicName.isRetry(header.topic());
         String waitsIn = null;
         if (isHalf) {
             requireRoomForTransaction(level > 0 || dueMillis != NOW);

@@ -61,17 +61,14 @@ record HalfRecord(SourceRecord record) {
     }
 
     /**
-     * The message as consumers get it; empty if the record names no topic. With TRAN_MSG, sending it
-     * on would open a transaction that nobody ends.
+     * The message as consumers get it; empty if the record names no topic. It keeps TRAN_MSG, without
+     * which Apache's consumers show no transaction id.
      */
     Optional<Copy> committed() {
         return Copy.toRealTopic(record)
                 .map(
                         copy ->
-                                copy.without(
-                                                PropertyKeys.REAL_TOPIC,
-                                                PropertyKeys.REAL_QUEUE_ID,
-                                                PropertyKeys.TRANSACTION_PREPARED)
+                                copy.without(PropertyKeys.REAL_TOPIC, PropertyKeys.REAL_QUEUE_ID)
                                         .withSysFlag(
                                                 SysFlag.withTransactionType(
                                                         copy.sysFlag(), TransactionType.COMMIT)));

@@ -43,6 +43,27 @@ class TransactionsTest {
     @TempDir Path directory;
 
     @Test
+    void aCommittedMessageOpensATransactionAgainOnlyForItsOwnGroup() {
+        try (BrokerFixture target = new BrokerFixture(directory)) {
+            target.createTopic("On", 1, 6);
+            String own = BrokerFixture.sendHeader("On", 0).producerGroup();
+
+            for (String group : List.of(own, "other")) {
+                for (String trace : List.of("__transactionId__\1k", "REAL_TOPIC\1Orders")) {
+                    target.send("On", 0, "TRAN_MSG\1true\2PGROUP\1" + group + "\2" + trace);
+                }
+            }
+            target.awaitVisible("On", 0, target.send("On", 0).number("queueOffset") + 1);
+
+            assertEquals(
+                    List.of("other", "other", ""),
+                    target.pull("On", 0, 0).messages().stream()
+                            .map(message -> message.properties().getOr("PGROUP", ""))
+                            .toList());
+        }
+    }
+
+    @Test
     void keepsAskingAProducerWhoseCommitsAFullDiskRefuses(@TempDir Path own) throws Exception {
         RefusingFiles disk = new RefusingFiles();
         try (BrokerFixture full =

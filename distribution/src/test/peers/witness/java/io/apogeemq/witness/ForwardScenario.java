@@ -41,6 +41,9 @@ final class ForwardScenario {
         List<Message> batch = new ArrayList<>();
         for (MessageExt message : receiveEveryKind(bench, producer)) {
             String kind = message.getKeys();
+            if (kind.equals("committed")) {
+                Expect.equal(message.getMsgId(), message.getTransactionId(), "transaction id");
+            }
             message.setTopic(target);
             producer.send(message);
             message.setKeys(kind + "-batched");
