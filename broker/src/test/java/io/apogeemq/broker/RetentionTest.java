@@ -17,6 +17,7 @@ import io.apogeemq.remoting.command.HeaderLayouts;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.PropertiesText;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
+import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
 import io.apogeemq.store.retention.RetentionConfig;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -146,6 +147,39 @@ class RetentionTest {
 
         assertEquals(min, broker.pull("T", 0, MESSAGES).number("minOffset"));
         assertEquals(MESSAGES, broker.send("T", 0, "", body(1)).number("queueOffset"));
+    }
+
+    @Test
+    void aGroupStartsAtTheFirstMessageOfARecreatedTopicUntilThatExpires() {
+        broker.createTopic("Again", 1, 6);
+        broker.send("Again", 0);
+        broker.call(RequestCode.DELETE_TOPIC_IN_BROKER, out -> out.put("topic", "Again"));
+        broker.createTopic("Again", 1, 6);
+
+        long first = sendAndExpireAllBefore("Again");
+        assertEquals(ResponseCode.SUCCESS, startOfAGroup("Again").code());
+        assertEquals(first, startOfAGroup("Again").number("offset"));
+
+        sendAndExpireAllBefore("Again");
+        assertEquals(ResponseCode.QUERY_NOT_FOUND, startOfAGroup("Again").code());
+    }
+
+    /** Sends a message into a new log file, and returns its queue offset. */
+    private long sendAndExpireAllBefore(String topic) {
+        long last = broker.send("T", 0).number("queueOffset");
+        for (int i = 0; i < 34; i++) {
+            broker.send("T", 0, "", body(i));
+        }
+        long queueOffset = broker.send(topic, 0).number("queueOffset");
+        await().atMost(30, TimeUnit.SECONDS).until(() -> deleteExpired() > last);
+        broker.restart();
+        return queueOffset;
+    }
+
+    private Answer startOfAGroup(String topic) {
+        return broker.call(
+                RequestCode.QUERY_CONSUMER_OFFSET,
+                new QueryConsumerOffsetRequestHeader("CG", topic, 0, true));
     }
 
     @Test

@@ -35,7 +35,7 @@ public interface MessageReads {
 
     /**
      * Queue offset of the topic's first message in this queue. It is 0, except in a topic that was deleted
-     * and created again, as long as the log reaches back to the deletion.
+     * and created again, as long as the log has that message.
      */
     long firstOffset(String topic, int queueId);
 

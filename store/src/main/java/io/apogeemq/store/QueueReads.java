@@ -74,9 +74,13 @@ final class QueueReads {
     }
 
     long firstOffset(String topic, int queueId) {
-        return deletedTopics.isDeleted(topic, commitLog.minOffset())
-                ? minOffset(topic, queueId)
-                : 0;
+        boolean isNothingExpired =
+                deletedTopics.isDeleted(topic, commitLog.minOffset())
+                        || deletedTopics.wasDeleted(topic)
+                                && queues.find(topic, queueId)
+                                        .filter(ConsumeQueue::beginsBehindBlanks)
+                                        .isPresent();
+        return isNothingExpired ? minOffset(topic, queueId) : 0;
     }
 
     long maxOffset(String topic, int queueId) {

@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,11 +84,19 @@ final class TopicDeletions {
         log.info("topic deleted topic={} belowPhysicalOffset={}", topic, below);
     }
 
-    /** Forgets deleted topics whose last record has expired. */
+    /** Forgets deleted topics whose last record has expired, and the first ones of their successors. */
     void forgetDeletedTopics() {
         long logMin = commitLog.minOffset();
-        Map<String, Long> deleted = deletedTopics.snapshot();
-        if (deleted.values().stream().noneMatch(below -> below <= logMin)) {
+        Map<String, Long> deleted = new TreeMap<>(deletedTopics.snapshot());
+        deleted.values().removeIf(below -> below > logMin);
+        queues.forEach(
+                queue -> {
+                    if (deleted.containsKey(queue.topic()) && queue.beginsBehindBlanks()) {
+                        deleted.remove(
+                                queue.topic()); // groups must still start at its first message
+                    }
+                });
+        if (deleted.isEmpty()) {
             return;
         }
         dispatchThread.run(
@@ -96,11 +105,8 @@ final class TopicDeletions {
                     deleted.forEach(
                             (topic, below) -> {
                                 boolean isOver =
-                                        below <= logMin
-                                                && (queues.hasTopic(topic)
-                                                        || commitLog
-                                                                .numbering()
-                                                                .forgetNumbering(topic));
+                                        queues.hasTopic(topic)
+                                                || commitLog.numbering().forgetNumbering(topic);
                                 if (isOver) {
                                     deletedTopics.forget(topic, below);
                                     forgotten.add(topic);

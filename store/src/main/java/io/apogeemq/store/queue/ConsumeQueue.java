@@ -151,6 +151,22 @@ public final class ConsumeQueue {
         return Math.max(minOffset(), expiredBelow);
     }
 
+    /** Whether the queue was started above 0, and the log still has its first message. Reads a file. */
+    public boolean beginsBehindBlanks() {
+        long min = minOffset();
+        if (min % files.entriesPerFile() == 0 || min == maxOffset) {
+            return false;
+        }
+        try {
+            EntryBuffer before = new EntryBuffer(1);
+            readStored(min - 1, 1, before);
+            return before.physicalOffset(0) == 0
+                    && before.recordBytes(0) == ConsumeQueueEntry.NO_MESSAGE;
+        } catch (IOException e) {
+            return false; // retention has just taken the file, or readers will report it
+        }
+    }
+
     /** Hides the entries below an offset from readers, until the store is closed. */
     public void expireBelow(long queueOffset) {
         expiredBelow = queueOffset;
