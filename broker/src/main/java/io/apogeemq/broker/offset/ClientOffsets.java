@@ -20,8 +20,9 @@ import io.apogeemq.remoting.transport.Connection;
  * <pre>
  * a commit below the group's offset
  *   carried by a pull                                           stale
- *   from the client that committed last, or read since then     counts
  *   from a tool: no member, and it waits for the answer         counts
+ *   into what a reset has just skipped, without a seek          stale
+ *   from the client that committed last, or read since then     counts
  *   from a push consumer                                        stale
  *   while another member has the queue                          stale
  *   any other                                                   counts
@@ -56,8 +57,13 @@ public final class ClientOffsets {
                     pull.queueId(),
                     pull.commitOffset(),
                     client);
-        } else {
-            noteReader(pull.consumerGroup(), pull.topic(), pull.queueId(), client);
+            return;
+        }
+        QueuePosition position =
+                offsets.position(pull.consumerGroup(), pull.topic(), pull.queueId());
+        if (position != null) {
+            position.readBy(client.remoteAddress());
+            position.readAt(pull.queueOffset());
         }
     }
 
@@ -72,7 +78,12 @@ public final class ClientOffsets {
         }
         QueuePosition position = offsets.position(group, commit.topic(), commit.queueId());
         if (position == null
-                || !isDeliberate(position, consumers.find(group), client, awaitsAnswer)) {
+                || !isDeliberate(
+                        position,
+                        commit.commitOffset(),
+                        consumers.find(group),
+                        client,
+                        awaitsAnswer)) {
             return result;
         }
         result = position.commit(commit.commitOffset(), client.remoteAddress(), true);
@@ -109,9 +120,19 @@ public final class ClientOffsets {
     }
 
     private static boolean isDeliberate(
-            QueuePosition position, ConsumerGroup group, Connection client, boolean awaitsAnswer) {
+            QueuePosition position,
+            long offset,
+            ConsumerGroup group,
+            Connection client,
+            boolean awaitsAnswer) {
         boolean isMember = group.clientId(client).isPresent();
-        if (position.isHeldBy(client.remoteAddress()) || awaitsAnswer && !isMember) {
+        if (awaitsAnswer && !isMember) {
+            return true;
+        }
+        if (position.isSkipped(offset)) {
+            return false;
+        }
+        if (position.isHeldBy(client.remoteAddress())) {
             return true;
         }
         if (isMember && group.consumeType() == ConsumeType.CONSUME_PASSIVELY) {

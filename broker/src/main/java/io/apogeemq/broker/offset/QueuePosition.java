@@ -15,6 +15,8 @@ final class QueuePosition {
     /** In place of a client's address. */
     static final SocketAddress NO_CLIENT = InetSocketAddress.createUnresolved("none", 0);
 
+    private static final long NOTHING_SKIPPED = Long.MAX_VALUE;
+
     private static final VarHandle COMMITTED;
     private static final VarHandle PENDING_RESET;
 
@@ -31,6 +33,7 @@ final class QueuePosition {
     private volatile long committed = ConsumerOffsets.NO_OFFSET;
     private volatile long pendingReset = ConsumerOffsets.NO_OFFSET;
     private volatile long pulled = ConsumerOffsets.NO_OFFSET;
+    private volatile long skippedFrom = NOTHING_SKIPPED; // by resets, until the group moves
     private volatile BroadcastReset broadcastReset = BroadcastReset.NONE;
     private volatile SocketAddress committer = NO_CLIENT; // the last to commit the current offset
     private volatile SocketAddress reader = NO_CLIENT; // the last to read, or to move the offset
@@ -55,6 +58,20 @@ final class QueuePosition {
         if (reader != client) { // a read is cheaper than a write
             reader = client;
         }
+    }
+
+    /** A read below the target of a reset that was followed is a seek. */
+    void readAt(long offset) {
+        if (skippedFrom != NOTHING_SKIPPED
+                && pendingReset == ConsumerOffsets.NO_OFFSET
+                && offset < committed) {
+            skippedFrom = NOTHING_SKIPPED;
+        }
+    }
+
+    /** Whether a reset has just skipped this offset. Pull consumers go on committing what they had fetched. */
+    boolean isSkipped(long offset) {
+        return offset >= skippedFrom && offset < committed;
     }
 
     /** Whether no other client has overtaken this one. */
@@ -82,6 +99,9 @@ final class QueuePosition {
                 }
                 if (offset != now) {
                     readBy(client);
+                    if (skippedFrom != NOTHING_SKIPPED) {
+                        skippedFrom = NOTHING_SKIPPED;
+                    }
                 }
                 return CommitResult.STORED;
             }
@@ -97,6 +117,7 @@ final class QueuePosition {
     void reset(long offset, BroadcastReset ofMembers) {
         broadcastReset = ofMembers;
         pendingReset = offset;
+        skippedFrom = Math.min(skippedFrom, committed);
         committed = offset;
         pulled = ConsumerOffsets.NO_OFFSET;
     }

@@ -169,6 +169,23 @@ class GroupPositionTest {
     }
 
     @Test
+    void whatAConsumerHadFetchedDoesNotUndoAResetForwards() {
+        Client consumer = new Client().join("a", CONSUME_ACTIVELY, CLUSTERING);
+        consumer.commit(2);
+        resetTo(END - 1);
+        resetTo(END);
+        assertMovedTo(END, consumer.pull(4));
+        consumer.pull(END);
+
+        consumer.commit(4);
+        assertEquals(END, committed());
+
+        consumer.pull(5);
+        consumer.commit(6);
+        assertEquals(6, committed(), "after a seek");
+    }
+
+    @Test
     void aResetWakesAWaitingPull() {
         CompletableFuture<Answer> waiting = broker.pullWaiting("T", 0, END, 60_000, "*");
         await().until(() -> broker.parkedPulls() == 1);
