@@ -61,7 +61,7 @@ public final class LocalOffsets implements ConsumeOffsets, AutoCloseable {
      */
     public LocalOffsets(Path directory, String group) {
         requireNonNull(directory, "directory");
-        Path folder = SafePath.child(directory, group);
+        Path folder = folder(directory, group);
         this.lockFile = lock(folder);
         this.file = new AtomicFile(folder.resolve("offsets.json"));
         try {
@@ -80,6 +80,12 @@ public final class LocalOffsets implements ConsumeOffsets, AutoCloseable {
         } catch (IOException e) {
             log.warn("lock file not closed file={}", file.path().resolveSibling(LOCK), e);
         }
+    }
+
+    /** Windows allows no '|' in a name, and no group has a '+'. */
+    static Path folder(Path directory, String group) {
+        boolean isPosix = directory.getFileSystem().supportedFileAttributeViews().contains("posix");
+        return SafePath.child(directory, isPosix ? group : group.replace('|', '+'));
     }
 
     private static FileChannel lock(Path folder) {

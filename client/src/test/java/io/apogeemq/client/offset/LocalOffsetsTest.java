@@ -8,6 +8,8 @@ import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.MessageQueue;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -34,6 +36,17 @@ class LocalOffsetsTest {
         assertEquals(
                 ConsumeOffsets.NONE,
                 later.stored(new MessageQueue("orders", "broker-b", 0)).join());
+    }
+
+    /** Like that of Windows, a ZIP file system is not POSIX. */
+    @Test
+    void avoidsABarInAFolderNameOnlyOnWindows() throws IOException {
+        try (FileSystem zip =
+                FileSystems.newFileSystem(
+                        directory.resolve("disk.zip"), Map.of("create", "true"))) {
+            assertEquals(zip.getPath("/a+b"), LocalOffsets.folder(zip.getPath("/"), "a|b"));
+        }
+        assertEquals(directory.resolve("a|b"), LocalOffsets.folder(directory, "a|b"));
     }
 
     @Test
