@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The configuration of a broker at start: one record per concern, derived from the text form.
@@ -156,7 +157,10 @@ public record BrokerConfig(
 
     private static RegistrationConfig registration(ConfigValues values) {
         return RegistrationConfig.of(
-                values.addresses(BrokerConfigKeys.NAMESRV_ADDR),
+                Stream.of(BrokerConfigKeys.EMBEDDED_NAMESRV_ADDR, BrokerConfigKeys.NAMESRV_ADDR)
+                        .flatMap(key -> values.addresses(key).stream())
+                        .distinct()
+                        .toList(),
                 values.duration(BrokerConfigKeys.REGISTER_NAME_SERVER_PERIOD),
                 values.duration(BrokerConfigKeys.REGISTER_BROKER_TIMEOUT_MILLS));
     }

@@ -86,7 +86,12 @@ public final class StandaloneServer implements AutoCloseable {
             }
         }
         return BrokerConfigKeys.SCHEMA.update(
-                values, Map.of(BrokerConfigKeys.NAMESRV_ADDR.name(), String.join(";", all)));
+                values,
+                Map.of(
+                        BrokerConfigKeys.NAMESRV_ADDR.name(),
+                        String.join(";", all),
+                        BrokerConfigKeys.EMBEDDED_NAMESRV_ADDR.name(),
+                        all.get(0)));
     }
 
     /** The NameServer's address for clients on this machine. */

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.e2e.Deadline;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -49,6 +51,21 @@ class StandaloneMainTest {
                                         + " serializeType=JSON and name server is "
                                         + server.nameServerAddress()),
                 lines.get(1));
+    }
+
+    @Test
+    void staysWithItsOwnNameServerWhenTheOthersChange() {
+        try (StandaloneServer server = start(0);
+                AdminClient admin = AdminClient.connect(server.nameServerAddress())) {
+            String broker = server.bootLines().get(1).replaceFirst(".*, (.*)].*", "$1");
+
+            admin.cluster().updateBrokerConfig(broker, Map.of("namesrvAddr", ""));
+            admin.cluster().updateBrokerConfig(broker, Map.of("advertisedPort", "7"));
+
+            Deadline.await(
+                    () -> admin.cluster().info().toString().contains("127.0.0.1:7"),
+                    () -> "not registered again: " + admin.cluster().info());
+        }
     }
 
     @Test

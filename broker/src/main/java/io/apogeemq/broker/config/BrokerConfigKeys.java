@@ -60,6 +60,11 @@ public final class BrokerConfigKeys {
                     .reloadable()
                     .means("name servers to register with")
                     .build();
+    public static final ConfigKey EMBEDDED_NAMESRV_ADDR =
+            ConfigKey.addresses("embeddedNamesrvAddr")
+                    .means(
+                            "set by mqstandalone: its own name server, which stays when namesrvAddr changes")
+                    .build();
 
     // ports and addresses
     public static final ConfigKey LISTEN_PORT =
@@ -315,7 +320,8 @@ public final class BrokerConfigKeys {
                 ConfigSchema.builder()
                         .section("Identity")
                         .add(BROKER_CLUSTER_NAME, BROKER_NAME, BROKER_ID, BROKER_ROLE)
-                        .add(NAMESRV_ADDR, LISTEN_PORT, BIND_ADDRESS, BROKER_IP1, BROKER_IP2)
+                        .add(NAMESRV_ADDR, EMBEDDED_NAMESRV_ADDR)
+                        .add(LISTEN_PORT, BIND_ADDRESS, BROKER_IP1, BROKER_IP2)
                         .add(ADVERTISED_PORT, IO_TRANSPORT)
                         .section("Replication")
                         .add(HA_LISTEN_PORT)
