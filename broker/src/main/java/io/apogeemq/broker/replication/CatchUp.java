@@ -6,7 +6,6 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
-import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.store.MessageStore;
 import java.io.IOException;
@@ -26,6 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class CatchUp {
     private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
+    private static final int NAME_SERVER_ATTEMPTS = 3;
     private static final Duration RETRY = Duration.ofMillis(200);
 
     private final BrokerIdentity identity;
@@ -45,11 +45,12 @@ public final class CatchUp {
      * @throws MqException if this broker must not be the master
      */
     public void run(GroupMembers members, Duration patience) {
-        members.master().ifPresent(this::requireStopped);
+        GroupMembers.Known known = ask(members);
+        known.master().ifPresent(this::requireStopped);
         Clock clock = machine.clock();
         long deadline = clock.nanoTime() + patience.toNanos();
         long before = store.offsets().max();
-        Optional<String> problem = fetch(members.slaves());
+        Optional<String> problem = fetch(known.slaves());
         if (problem.isPresent() && !patience.isZero()) {
             log.warn(
                     "the end of the log may be lost, waiting for slaves seconds={} why={}",
@@ -69,6 +70,15 @@ public final class CatchUp {
         }
     }
 
+    /** A busy name server must not pass for one that knows no other member. */
+    private static GroupMembers.Known ask(GroupMembers members) {
+        GroupMembers.Known known = members.ask();
+        for (int i = 1; i < NAME_SERVER_ATTEMPTS && !known.isAnswered(); i++) {
+            known = members.ask();
+        }
+        return known;
+    }
+
     private void requireStopped(Master other) {
         if (machine.isAccepted(other.address(), PROBE_TIMEOUT)) {
             throw new MqException(
@@ -78,34 +88,6 @@ public final class CatchUp {
                             + "' is the master of '"
                             + identity.brokerName()
                             + "': start this one with brokerRole=SLAVE and a brokerId above 0");
-        }
-    }
-
-    /**
-     * A master without its store could fetch the log, but its empty tables would replace those of the slaves.
-     *
-     * @throws MqException if a slave has messages
-     */
-    public void requireEmptySlaves(GroupMembers members) {
-        for (String slave : members.slaves()) {
-            if (hasMessages(slave)) {
-                throw new MqException(
-                        ErrorCategory.CALLER,
-                        "this master has no messages, but its slave '"
-                                + slave
-                                + "' has: make that one the master, and start this one as its slave");
-            }
-        }
-    }
-
-    private boolean hasMessages(String slave) {
-        try (Caller client = machine.client()) {
-            return PeerMaster.LogRange.of(
-                                    new BrokerCalls(client, PROBE_TIMEOUT, machine.clock()), slave)
-                            .end()
-                    > 0;
-        } catch (IOException e) {
-            return false; // it won't follow a master that has none of its messages
         }
     }
 

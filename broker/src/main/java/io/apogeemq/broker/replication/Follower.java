@@ -43,6 +43,7 @@ public final class Follower implements AutoCloseable {
     private final Optional<LogEpochs> epochs;
     private final Supplier<Optional<Master>> master;
     private final StoreChanges changes;
+    private final SharedLogMarker shared;
     private final Clock clock;
     private final Machine machine;
     private final LastChange lastChange;
@@ -82,6 +83,7 @@ public final class Follower implements AutoCloseable {
         this.store = store;
         this.master = master;
         this.changes = changes;
+        this.shared = new SharedLogMarker(identity, store);
         this.machine = machine;
         this.clock = machine.clock();
         this.lastChange = new LastChange(clock, "became a slave");
@@ -179,13 +181,24 @@ public final class Follower implements AutoCloseable {
                     store.offsets().max());
             hasEnded = true;
             changes.truncate(truncate.logEnd());
+        } else if (result instanceof LogComparison.Result.StartOver startOver) {
+            requireNothingConfirmed(startOver.differentFrom(), next);
+            log.warn(
+                    "the master keeps none of our messages, starting over master={} logEnd={}",
+                    from,
+                    store.offsets().max());
+            hasEnded = true;
+            changes.truncate(
+                    store.replicaLog().firstOffset()); // the next follower moves the empty log
         } else if (result instanceof LogComparison.Result.BeginAt begin) {
             hasEnded = true;
             changes.beginAt(begin.firstOffset());
         } else if (result instanceof LogComparison.Result.Foreign foreign) {
+            shared.clear();
             throw new IOException("can't follow master '" + from + "': " + foreign.why());
         } else if (result instanceof LogComparison.Result.Follow follow) {
             store.retention().followMaster(follow.logStart()); // a full disk takes nothing before
+            shared.set();
             masterEndAtStart = follow.logEnd();
             stream = link.connect(follow);
             connectedNanos = clock.nanoTime();
@@ -208,6 +221,7 @@ public final class Follower implements AutoCloseable {
         boolean isForced =
                 epochs.filter(it -> it.at(store.offsets().max()) < next.forcedEpoch()).isPresent();
         if (end > behind && !isForced) {
+            shared.clear();
             throw new IOException(
                     "master '"
                             + next.address()

@@ -6,6 +6,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.namesrv.BrokerMemberGroup;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
@@ -49,30 +50,39 @@ public final class GroupMembers {
      * still name this broker, which was the master before.
      */
     public Optional<Master> master() {
-        return Optional.ofNullable(members().get(MASTER_ID))
-                .filter(address -> !address.equals(identity.address()))
-                .map(Master::configured);
+        return ask().master();
     }
 
     /** The addresses of the other slaves for clients. */
     public List<String> slaves() {
-        return members().entrySet().stream()
-                .filter(member -> member.getKey() != MASTER_ID)
-                .map(Map.Entry::getValue)
-                .filter(address -> !address.equals(identity.address()))
-                .toList();
+        return ask().slaves();
     }
 
-    /** All that the name servers know, by id. */
-    private Map<Long, String> members() {
+    /**
+     * The other members that the name servers know.
+     *
+     * @param isAnswered whether any name server has answered
+     */
+    record Known(Optional<Master> master, List<String> slaves, boolean isAnswered) {}
+
+    Known ask() {
         Map<Long, String> members = new TreeMap<>();
+        boolean isAnswered = false;
         for (String nameServer : nameServers) {
-            members.putAll(ask(nameServer));
+            try {
+                members.putAll(ask(nameServer));
+                isAnswered = true;
+            } catch (IOException e) {
+                // another one may know
+            }
         }
-        return members;
+        members.values().removeIf(identity.address()::equals);
+        Optional<Master> master =
+                Optional.ofNullable(members.remove(MASTER_ID)).map(Master::configured);
+        return new Known(master, List.copyOf(members.values()), isAnswered);
     }
 
-    private Map<Long, String> ask(String nameServer) {
+    private Map<Long, String> ask(String nameServer) throws IOException {
         RemotingCommand request =
                 RemotingCommand.request(
                         RequestCode.GET_BROKER_MEMBER_GROUP,
@@ -85,26 +95,37 @@ public final class GroupMembers {
             return askForAll(nameServer); // 4.9 does not answer requests that it does not know
         }
         try {
-            if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-                return askForAll(nameServer);
-            }
+
             return response.code() == ResponseCode.SUCCESS
                     ? BrokerMemberGroup.fromJson(response.bodyBytes()).brokerAddrs()
-                    : Map.of();
+                    : askForAll(nameServer);
         } finally {
             response.release();
         }
     }
 
     /** Name servers of RocketMQ 4.x only list all brokers. */
-    private Map<Long, String> askForAll(String nameServer) {
+    private Map<Long, String> askForAll(String nameServer) throws IOException {
+        RemotingCommand response =
+                calls.call(
+                        nameServer,
+                        RemotingCommand.request(
+                                RequestCode.GET_BROKER_CLUSTER_INFO, CommandHeader.EMPTY));
         try {
-            byte[] all = calls.body(nameServer, RequestCode.GET_BROKER_CLUSTER_INFO);
+            if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+                return Map.of(); // asking again can't help
+            }
+            if (response.code() != ResponseCode.SUCCESS) {
+                throw new IOException(
+                        "name server '" + nameServer + "' refuses: " + response.remark());
+            }
             BrokerData group =
-                    ClusterInfo.fromJson(all).brokerAddrTable().get(identity.brokerName());
+                    ClusterInfo.fromJson(response.bodyBytes())
+                            .brokerAddrTable()
+                            .get(identity.brokerName());
             return group == null ? Map.of() : group.brokerAddrs();
-        } catch (IOException e) {
-            return Map.of(); // another one may know
+        } finally {
+            response.release();
         }
     }
 }

@@ -21,6 +21,17 @@ final class LogComparison {
     private static final int PROBES = 32;
     private static final long FIRST_DISTANCE = 4096;
 
+    /** A longer log that differs is not dropped as a whole: more than was in flight must be a mistake. */
+    private static final long MAX_UNCONFIRMED_BYTES = 16 << 20;
+
+    /**
+     * What is known about the replica's log.
+     *
+     * @param wasShared whether it equalled the group's when they were last compared
+     * @param isOfEarlierMasters whether it ends in an epoch before the master's
+     */
+    record Origin(boolean wasShared, boolean isOfEarlierMasters) {}
+
     /** Asks the master which of these records it has. */
     interface Master {
         AttachReplicaResponseHeader compare(List<RecordMark> newestFirst, boolean isAtEnd)
@@ -41,6 +52,13 @@ final class LogComparison {
         /** The log is only equal up to this offset. */
         record Truncate(long logEnd) implements Result {}
 
+        /**
+         * The logs have no record in common, and that is no sign of a mistake: all of this one goes.
+         *
+         * @param differentFrom what lies below, the master has deleted
+         */
+        record StartOver(long differentFrom) implements Result {}
+
         /** The log is empty, the master's begins at this offset. */
         record BeginAt(long firstOffset) implements Result {}
 
@@ -51,14 +69,14 @@ final class LogComparison {
     private final ReplicaLog log;
     private final long end;
     private final Master master;
-    private final boolean mayLoseAll;
+    private final Origin origin;
 
     /**
      * @param end of the replica's log
-     * @param mayLoseAll whether all of it may be the unconfirmed tail of an earlier master
+     *
      */
-    LogComparison(ReplicaLog log, long end, boolean mayLoseAll, Master master) {
-        this.mayLoseAll = mayLoseAll;
+    LogComparison(ReplicaLog log, long end, Origin origin, Master master) {
+        this.origin = origin;
         this.log = log;
         this.end = end;
         this.master = master;
@@ -93,7 +111,7 @@ final class LogComparison {
             }
             marks = marksBetween(start, differentFrom);
             if (marks.isEmpty()) {
-                return mayLoseAll && start == 0 ? new Result.Truncate(0) : foreign();
+                return withNothingInCommon(answer.logStart());
             }
             answer = master.compare(marks, false);
         }
@@ -110,6 +128,15 @@ final class LogComparison {
             answer = master.compare(marks, false);
         }
         return foreign();
+    }
+
+    private Result withNothingInCommon(long masterStart) {
+        long start = Math.max(masterStart, log.firstOffset());
+        boolean isPassed = origin.wasShared() && masterStart > log.firstOffset();
+        boolean mayBeTail = origin.isOfEarlierMasters() && (start == 0 || origin.wasShared());
+        return (isPassed || mayBeTail) && end - start <= MAX_UNCONFIRMED_BYTES
+                ? new Result.StartOver(start)
+                : foreign();
     }
 
     private static Result foreign() {

@@ -28,9 +28,6 @@ import java.util.concurrent.CompletableFuture;
 final class MasterLink implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /** A log that is longer is not dropped as a whole: more than was in flight must be a mistake. */
-    private static final long MAX_UNCONFIRMED_BYTES = 16 << 20;
-
     private final BrokerIdentity identity;
     private final MessageStore store;
     private final Optional<LogEpochs> epochs;
@@ -79,7 +76,8 @@ final class MasterLink implements AutoCloseable {
         return new LogComparison(
                         store.replicaLog(),
                         end,
-                        isOfEarlierMasters && end <= MAX_UNCONFIRMED_BYTES,
+                        new LogComparison.Origin(
+                                new SharedLogMarker(identity, store).isSet(), isOfEarlierMasters),
                         (marks, isAtEnd) -> compare(end, marks, isAtEnd))
                 .run();
     }

@@ -88,22 +88,28 @@ public final class MemberStore implements AutoCloseable {
         boolean isSynchronous = config.replication().isSynchronous();
         if (!isSynchronous && !isReplicated) {
             open(); // nobody else has what lies behind a hole
+            requireNotWiped();
             return;
         }
         openWithoutHole();
+        requireNotWiped();
         if (isSynchronous || isIncomplete || store.mayHaveLostMessages()) {
             try (Caller client = machine.client()) {
                 GroupMembers members = members(config, client);
                 CatchUp catchUp = new CatchUp(config.identity(), store, machine);
-                if (store.offsets().max() == 0 && !isIncomplete) {
-                    catchUp.requireEmptySlaves(members);
-                }
+
                 store.follow();
                 store.start();
                 catchUp.run(
                         members, isSynchronous && isIncomplete ? SLAVES_TIMEOUT : Duration.ZERO);
                 applyAll();
             }
+        }
+    }
+
+    private void requireNotWiped() {
+        if (store.offsets().max() == 0 && !isIncomplete) {
+            new EmptyMasterGuard(config, machine).requireEmptySlaves();
         }
     }
 

@@ -213,6 +213,9 @@ public final class Replication implements AutoCloseable {
                                 new Tickets.Attached(
                                         header.brokerId(), header.brokerAddr(), header.logEnd()))
                         : AttachReplicaResponseHeader.NO_TICKET;
+        if (ticket != AttachReplicaResponseHeader.NO_TICKET) {
+            new SharedLogMarker(identity, store).set();
+        }
         reply.send(
                 RemotingCommand.response(
                         ResponseCode.SUCCESS,

@@ -121,7 +121,11 @@ class LogComparisonTest {
     }
 
     private LogComparison.Result compare() throws IOException {
-        return new LogComparison(replica.replicaLog(), replica.offsets().max(), false, this::answer)
+        return new LogComparison(
+                        replica.replicaLog(),
+                        replica.offsets().max(),
+                        new LogComparison.Origin(true, false),
+                        this::answer)
                 .run();
     }
 

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a slave has when its master is gone. */
 class MasterAndSlaveTest {
@@ -122,15 +124,17 @@ class MasterAndSlaveTest {
         assertEquals(kept, traffic.consume(200));
     }
 
-    @Test
-    void aMasterThatHasLostItsStoreDoesNotStart() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"SYNC_MASTER", "ASYNC_MASTER"})
+    void aMasterThatHasLostItsStoreDoesNotStart(String role) throws Exception {
         BrokerServer master = group.startMaster("a");
         group.startSlave("b", 1);
         awaitInSync(master, 1);
         traffic.send(0, 10);
 
         group.stop("a");
-        MqException refusal = assertThrows(MqException.class, () -> group.startMaster("empty"));
+        MqException refusal =
+                assertThrows(MqException.class, () -> group.start("empty", "brokerRole=" + role));
 
         assertTrue(refusal.getMessage().contains("make that one the master"), refusal.getMessage());
     }

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.admin.store.MqStore;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.store.StoreFixture;
 import java.io.ByteArrayOutputStream;
@@ -16,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member returns with a store that is older than those of the others. */
 class StaleStoresTest {
-    private static final String REFUSAL = "lacks confirmed messages";
+    private static final String REFUSAL = ".*(lacks confirmed|has none of our) messages.*";
 
     @TempDir Path directory;
     private BrokerGroup group;
@@ -93,6 +96,67 @@ class StaleStoresTest {
         assertArrayEquals(confirmed, Arrays.copyOf(group.log("a"), end));
     }
 
+    @Test
+    void aSlaveThatRetentionHasPassedStartsOver() throws Exception {
+        BrokerServer master = group.startMaster("a", "fileReservedTime=0");
+        BrokerServer slave = group.startSlave("b", 1);
+        group.awaitMaster(master, 1);
+        traffic.send(0, 50);
+        awaitMessages(slave, 50);
+        group.stop("b");
+        int fillers = expireFirstFile(master);
+
+        slave = group.startSlave("b", 1);
+
+        group.awaitMaster(master, 1);
+        traffic.send(50, 10);
+        awaitMessages(slave, 60);
+        await().atMost(Deadline.LONG)
+                .until(() -> group.messages(group.member("b"), "Large", 4) == fillers);
+        group.stop("a");
+        group.stop("b");
+        assertArrayEquals(group.log("a"), group.log("b"));
+        mqstore("verify", store("b").toString());
+    }
+
+    @Test
+    void aStoreThatMayHaveTheOnlyCopyDoesNotStartOver() throws Exception {
+        BrokerServer lost = group.startMaster("lost");
+        group.startSlave("b", 1);
+        group.awaitMaster(lost, 1);
+        traffic.send(0, 50);
+        group.stop("lost");
+        group.stop("b");
+        BrokerServer wiped = group.startMaster("a", "fileReservedTime=0");
+        awaitDecision(group.startSlave("b", 1));
+        group.stop("b");
+        expireFirstFile(wiped);
+
+        BrokerServer slave = group.startSlave("b", 1);
+
+        awaitDecision(slave);
+        assertEquals(50, group.messages(slave, "Orders", 4));
+    }
+
+    /** Returns how many messages were sent to fill it. */
+    private int expireFirstFile(BrokerServer master) {
+        int sent = 0;
+        try (Producer producer = traffic.producer()) {
+            for (; group.status(master).logEnd() <= BrokerGroup.LOG_FILE_BYTES; sent++) {
+                byte[] incompressible = new byte[90_000];
+                new Random(sent).nextBytes(incompressible);
+                producer.send(Message.builder("Large").body(incompressible).build());
+            }
+        }
+        await().atMost(Deadline.LONG)
+                .until(
+                        () -> {
+                            group.admin("deleteExpiredCommitLog", "-b", master.address());
+                            return !group.rows(master).get("commitLogMinOffset").equals("0");
+                        });
+        return sent;
+    }
+
     private void awaitDecision(BrokerServer member) {
         await().atMost(Deadline.LONG)
                 .ignoreExceptions()
@@ -101,7 +165,7 @@ class StaleStoresTest {
                         it ->
                                 it.isMaster()
                                         || it.state().equals("following")
-                                        || it.state().contains(REFUSAL));
+                                        || it.state().matches(REFUSAL));
     }
 
     private void awaitMessages(BrokerServer member, long count) {
@@ -125,13 +189,18 @@ class StaleStoresTest {
             kept = all.toList();
         }
         assertEquals(1, kept.size(), kept::toString);
+        return mqstore("dump", kept.get(0).toString(), "-t", "Orders")
+                .lines()
+                .map(it -> it.replaceAll(".*\"body\":\"(\\w+)\".*", "$1"))
+                .toList();
+    }
+
+    private static String mqstore(String... words) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
-        int exitCode =
-                MqStore.run(
-                        new String[] {"dump", kept.get(0).toString(), "-t", "Orders"}, out, out);
+        int exitCode = MqStore.run(words, out, out);
         String printed = bytes.toString(StandardCharsets.UTF_8);
         assertEquals(0, exitCode, printed);
-        return printed.lines().map(it -> it.replaceAll(".*\"body\":\"(\\w+)\".*", "$1")).toList();
+        return printed;
     }
 }
