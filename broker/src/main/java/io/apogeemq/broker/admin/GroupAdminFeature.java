@@ -42,18 +42,15 @@ public final class GroupAdminFeature {
         MessageStore store = host.store();
         ConsumerGroups consumers = groups.consumers();
 
-        var configs =
+        var admin =
                 new GroupAdmin(
                         groups.configs(), offsets.committed(), offsets.file(), stats.counters());
-        host.serve(UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, configs::createOrUpdate, ADMIN, MASTER);
+        host.serve(UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, admin::createOrUpdate, ADMIN, MASTER);
         host.serve(
-                UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST,
-                configs::createOrUpdateAll,
-                ADMIN,
-                MASTER);
-        host.serve(DELETE_SUBSCRIPTIONGROUP, configs::delete, ADMIN, MASTER);
-        host.serve(GET_SUBSCRIPTIONGROUP_CONFIG, configs::show, ADMIN, ANY_ROLE);
-        host.serve(GET_ALL_SUBSCRIPTIONGROUP_CONFIG, configs::showAll, ADMIN, ANY_ROLE);
+                UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST, admin::createOrUpdateAll, ADMIN, MASTER);
+        host.serve(DELETE_SUBSCRIPTIONGROUP, admin::delete, ADMIN, MASTER);
+        host.serve(GET_SUBSCRIPTIONGROUP_CONFIG, admin::show, ADMIN, ANY_ROLE);
+        host.serve(GET_ALL_SUBSCRIPTIONGROUP_CONFIG, admin::showAll, ADMIN, ANY_ROLE);
 
         var clients = new ConnectionAdmin(consumers, groups.producers());
         host.serve(GET_CONSUMER_CONNECTION_LIST, clients::consumers, ADMIN, ANY_ROLE);

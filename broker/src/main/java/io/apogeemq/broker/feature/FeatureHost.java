@@ -53,6 +53,7 @@ public final class FeatureHost implements AutoCloseable {
     private final ProcessorTable.Builder requests = ProcessorTable.builder();
     private final List<Consumer<Connection>> disconnects = new ArrayList<>();
     private final List<PeriodicTask> periodic = new ArrayList<>();
+    private boolean hasPorts;
 
     /** @param store open, but without new messages until {@link #start} */
     public FeatureHost(
@@ -145,6 +146,10 @@ public final class FeatureHost implements AutoCloseable {
     /** The same for a handler that exists only in these roles, see {@link #onMaster}. */
     public void serve(
             int code, Optional<? extends RequestProcessor> handler, RunsOn thread, Roles roles) {
+        if (hasPorts) {
+            throw new IllegalStateException(
+                    "request code " + code + " comes too late, list its feature before the ports");
+        }
         if (!isAmong(roles)) {
             requests.on(code, FeatureHost::refuseAsSlave);
         } else if (thread == RunsOn.IO) {
@@ -215,6 +220,7 @@ public final class FeatureHost implements AutoCloseable {
     // ---- what the broker does with it
 
     ProcessorTable requests() {
+        hasPorts = true;
         // Sends only stage their messages: those of one read of a connection are written together.
         return (isMaster ? requests.beforeAnswers(store::publish) : requests).build();
     }
