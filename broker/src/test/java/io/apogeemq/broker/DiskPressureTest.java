@@ -7,9 +7,11 @@ import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.common.CapturedLog;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageId;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.offset.GetMinOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
 import io.apogeemq.remoting.protocol.send.RecallMessageRequestHeader;
 import io.apogeemq.remoting.protocol.timer.ListTimersRequestHeader;
@@ -19,6 +21,7 @@ import io.apogeemq.remoting.protocol.transaction.ListTransactionsRequestHeader;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
 import io.apogeemq.store.RefusingFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +40,7 @@ class DiskPressureTest {
 
     @TempDir Path directory;
     private BrokerFixture broker;
+    private volatile boolean isFilledByOthers; // until the first log file goes
 
     /** Only log files take space. */
     private final class SmallDisk extends RefusingFiles {
@@ -47,6 +51,10 @@ class DiskPressureTest {
 
         @Override
         public long usableBytes(Path path) throws IOException {
+            if (isFilledByOthers
+                    && exists(directory.resolve("data/store/commitlog/" + "0".repeat(20)))) {
+                return 64 << 10; // where the reserve was
+            }
             long used = listFiles(directory.resolve("data/store/commitlog")).size();
             return Math.max(1, FILES_ON_DISK - used) * FILE_BYTES;
         }
@@ -131,6 +139,41 @@ class DiskPressureTest {
                 broker.call(
                         RequestCode.LIST_TRANSACTIONS, new ListTransactionsRequestHeader(0, 10));
         assertEquals(1, OpenTransactionList.fromJson(open.body()).transactions().size());
+    }
+
+    @Test
+    void keepsAnOpenTransactionWhenTheSavedProgressIsOlderThanTheLog() {
+        broker.send("Orders", 0, "TRAN_MSG\1true\2PGROUP\1PG\2UNIQ_KEY\1half\2");
+        broker.skip(Duration.ofMinutes(1));
+        replaceWholeLog();
+        var stale =
+                new UpdateConsumerOffsetRequestHeader(
+                        "CID_RMQ_SYS_TRANS", TopicName.TRANSACTION_HALF, 0, 0);
+        Answer answer = broker.call(RequestCode.UPDATE_CONSUMER_OFFSET, stale);
+        assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
+
+        replaceWholeLog();
+
+        Answer open =
+                broker.call(
+                        RequestCode.LIST_TRANSACTIONS, new ListTransactionsRequestHeader(0, 10));
+        assertEquals(1, OpenTransactionList.fromJson(open.body()).transactions().size());
+    }
+
+    @Test
+    void getsOutOfADiskThatOthersHaveFilled() throws IOException {
+        broker.send("Orders", 0, timer(47, "near"));
+        for (int i = 0; i < 16; i++) {
+            broker.send("Bulk", 0, "", new byte[500_000]);
+        }
+        isFilledByOthers = true;
+        Files.deleteIfExists(directory.resolve("data/store/reserve"));
+
+        await().atMost(Duration.ofSeconds(60)).until(() -> number("commitLogMinOffset") > 0);
+
+        await().until(() -> broker.send("Bulk", 0).code() == ResponseCode.SUCCESS);
+        broker.restartAfter(Duration.ofHours(48));
+        assertEquals(1, broker.pullStored("Orders", 0, 0).messages().size());
     }
 
     @Test

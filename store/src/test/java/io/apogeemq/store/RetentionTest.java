@@ -561,6 +561,47 @@ class RetentionTest {
     }
 
     @Test
+    void copiesGetHalfOfTheReserveWhileWaitingMessagesHoldAFullDisk() throws IOException {
+        Path reserve = root.resolve("reserve");
+        long bytes = Files.size(reserve);
+        store.retention().change(refusingAbove(0.9));
+        store.retention().holds().add("timers", () -> 0, () -> {});
+        fill("t", 200);
+        settle();
+        files.totalBytes = 10 << 20;
+        files.usableBytes.set(0);
+        for (int i = 0; i < 3; i++) {
+            clock.advance(ROUND);
+            loops.run("retention");
+        }
+        assertTrue(Files.notExists(reserve));
+        assertInstanceOf(AppendOutcome.Refused.class, store.append(message("t", 0, "new")));
+
+        long before = store.offsets().max();
+        for (long offered = 0; offered < bytes; offered += PADDING.length()) {
+            store.append(copyOf(message("t", 0, PADDING)));
+        }
+
+        long taken = store.offsets().max() - before;
+        assertTrue(taken > bytes / 4 && taken <= bytes / 2, taken + " of " + bytes);
+    }
+
+    @Test
+    void aSmallDiskGetsItsReserveBackWhenRetentionFreesNoMore() throws IOException {
+        Path reserve = root.resolve("reserve");
+        long bytes = Files.size(reserve);
+        Files.delete(reserve);
+        files.totalBytes = 12 * bytes;
+        files.usableBytes.set(2 * bytes);
+
+        clock.advance(ROUND);
+        loops.run("retention");
+
+        assertInstanceOf(StoreState.Writable.class, store.state());
+        assertEquals(bytes, Files.size(reserve));
+    }
+
+    @Test
     void theReserveIsForLackOfSpaceOnly() {
         Path nowhere = root.resolve("no-such-directory").resolve("file");
 

@@ -110,10 +110,10 @@ public final class Transactions implements Deliveries.Guest {
 
     /** Physical offset of the oldest record that a start would need; 2^63-1 if there is none. */
     public long oldestNeeded() {
-        return store.physicalOffset(
-                TopicName.TRANSACTION_HALF,
-                0,
-                Math.max(0, offsets.committed(OpRecords.GROUP, TopicName.TRANSACTION_HALF, 0)));
+        // After a crash the saved offset can point into a file that is deleted.
+        long saved = offsets.committed(OpRecords.GROUP, TopicName.TRANSACTION_HALF, 0);
+        long first = Math.max(saved, store.minOffset(TopicName.TRANSACTION_HALF, 0));
+        return store.physicalOffset(TopicName.TRANSACTION_HALF, 0, first);
     }
 
     /** Has half messages moved out of the log files that a full disk needs back. */

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * reason          from       to          refuses
  *   for good      failStop   -           everything; also after close
  *   not master    follow     lead        messages and copies; the log grows by the master's bytes
- *   no space      pause      resume      messages; when there is none left, also copies and growth
+ *   no space      pause      resume      messages; when there is none left, also copies and growth, but see lend
  * </pre>
  *
  * After a failed flush it never reopens, because the content of the disk is unknown.
@@ -59,6 +59,7 @@ public final class WriteGate {
 
     private final AtomicReference<State> state = new AtomicReference<>(State.OPEN);
     private final ReadWriteLock growth = new ReentrantReadWriteLock(); // read: the log grows
+    private volatile long lentBelow; // written by: retention
 
     public boolean isOpen() {
         return state.get().why() == null;
@@ -71,6 +72,20 @@ public final class WriteGate {
     public boolean isOpenToCopies() {
         State now = state.get();
         return now.notMaster() == null && now.hasSpaceForCopies();
+    }
+
+    /** Whether a copy that ends at this physical offset is accepted. */
+    public boolean acceptsCopy(long endOffset) {
+        return isOpenToCopies() || (endOffset <= lentBelow && isLending());
+    }
+
+    /** Accepts copies up to a physical offset even if a pause refuses them; 0 ends that. */
+    public void lend(long physicalOffset) {
+        lentBelow = physicalOffset;
+    }
+
+    private boolean isLending() {
+        return lentBelow > 0 && isSound() && !isFollowing();
     }
 
     /** Whether the log may take blocks before it needs them. */
@@ -130,7 +145,7 @@ public final class WriteGate {
     public boolean grow(Growth step) throws IOException {
         growth.readLock().lock();
         try {
-            if (!state.get().hasSpaceForCopies()) {
+            if (!state.get().hasSpaceForCopies() && !isLending()) {
                 return false;
             }
             step.run();

@@ -88,7 +88,7 @@ final class LogSpace implements FilePreallocator.Progress {
 
     /** What an append of this size has to wait for. Append lock held. */
     private Missing missingFor(int bytes, boolean isCopy) {
-        if (!gate.isOpen() && !(isCopy && gate.isOpenToCopies())) {
+        if (!gate.isOpen() && !(isCopy && gate.acceptsCopy(end.appendedOffset() + bytes))) {
             return Missing.OPEN_GATE;
         }
         MappedFile file = end.currentFile();

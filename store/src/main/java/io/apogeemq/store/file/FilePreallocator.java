@@ -103,7 +103,8 @@ public final class FilePreallocator implements AutoCloseable {
 
     /** Allocates on the calling thread, because the background thread is behind. */
     public void require(MappedFile file, int upTo) throws IOException {
-        grow(() -> file.allocate(Math.min(fileBytes, Math.max(upTo, upTo + windowBytes / 16))));
+        int ahead = progress.mayGrow() ? windowBytes / 16 : 0;
+        grow(() -> file.allocate(Math.min(fileBytes, Math.max(upTo, upTo + ahead))));
         thread.wake();
     }
 

@@ -83,13 +83,39 @@ public final class DiskSpaceGuard {
         }
     }
 
+    /**
+     * Lets copies use half of the reserve while waiting messages hold the oldest file: without them
+     * a full disk stays full. Call after {@link #judge}.
+     *
+     * @param logEnd read before the disks were measured
+     */
+    void lendReserve(
+            boolean isHeld,
+            long logEnd,
+            DiskUsage logDisk,
+            DiskUsage rootDisk,
+            RetentionConfig config)
+            throws IOException {
+        lock.lock();
+        try {
+            boolean isStuck = isHeld && isRefusing;
+            long spare = logDisk.usableBytes() - config.reserveBytes() / 2;
+            gate.lend(isStuck && spare > 0 ? logEnd + spare : 0);
+            if (isStuck && rootDisk.usableBytes() < config.reserveBytes() / 2) {
+                releaseReserve();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private Optional<String> problem(
             DiskUsage logDisk, DiskUsage rootDisk, RetentionConfig config) {
         DiskUsage fuller = logDisk.usedRatio() >= rootDisk.usedRatio() ? logDisk : rootDisk;
         if (fuller.usedRatio() > config.refuseRatio()) {
             return Optional.of(fullText(fuller, config));
         }
-        if (!hasReserve(rootDisk, config.reserveBytes())) {
+        if (!hasReserve(rootDisk, config)) {
             return Optional.of(
                     "the disk of '"
                             + rootDisk.path()
@@ -119,11 +145,14 @@ public final class DiskSpaceGuard {
                 + ", then messages are accepted again";
     }
 
-    private boolean hasReserve(DiskUsage rootDisk, int bytes) {
+    private boolean hasReserve(DiskUsage rootDisk, RetentionConfig config) {
+        int bytes = config.reserveBytes();
         if (reserve.isThere(bytes)) {
             return true;
         }
-        if (rootDisk.usableBytes() < (long) ROOM_FOR_RESERVE * bytes) {
+        // On a small disk retention stops before it has freed the usual room.
+        boolean isCleaned = rootDisk.usedRatio() <= config.forceRatio();
+        if (rootDisk.usableBytes() < (long) ROOM_FOR_RESERVE * bytes / (isCleaned ? 2 : 1)) {
             return false;
         }
         try {
@@ -151,16 +180,8 @@ public final class DiskSpaceGuard {
     boolean giveUpReserve(long timesBefore, IOException cause) {
         lock.lock();
         try {
-            if (timesGivenUp.get() == timesBefore && files.exists(layout.reserveFile())) {
-                refuse(
-                        "the disk of '"
-                                + layout.rootDir()
-                                + "' is full, small files use their reserve now; messages are accepted"
-                                + " again when there is space: delete something there",
-                        true);
-                gate.awaitGrowth();
-                reserve.giveUp();
-                timesGivenUp.incrementAndGet();
+            if (timesGivenUp.get() == timesBefore) {
+                releaseReserve();
             }
             return timesGivenUp.get() != timesBefore;
         } catch (IOException e) {
@@ -168,6 +189,21 @@ public final class DiskSpaceGuard {
             return false;
         } finally {
             lock.unlock();
+        }
+    }
+
+    private void releaseReserve() throws IOException {
+        if (files.exists(layout.reserveFile())) {
+            gate.lend(0);
+            refuse(
+                    "the disk of '"
+                            + layout.rootDir()
+                            + "' is full, small files use their reserve now; messages are accepted"
+                            + " again when there is space: delete something there",
+                    true);
+            gate.awaitGrowth();
+            reserve.giveUp();
+            timesGivenUp.incrementAndGet();
         }
     }
 

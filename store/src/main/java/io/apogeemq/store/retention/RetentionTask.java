@@ -262,9 +262,11 @@ public final class RetentionTask implements AutoCloseable {
     }
 
     private List<RetentionPlan.Removal> plan(RetentionConfig now) throws IOException {
+        long logEnd = commitLog.writtenOffset();
         DiskUsage logDisk = guard.logDisk();
         DiskUsage rootDisk = guard.rootDisk();
         guard.judge(logDisk, rootDisk, now, holds.blockers());
+        guard.lendReserve(waitsForHolders, logEnd, logDisk, rootDisk, now);
         lookAtLogEnd =
                 commitLog.writtenOffset()
                         + Math.max(LEAST_GROWTH_BYTES, logDisk.usableBytes() / 16);
