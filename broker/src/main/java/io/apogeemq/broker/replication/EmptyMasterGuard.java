@@ -30,6 +30,9 @@ final class EmptyMasterGuard {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofMillis(200);
 
+    /** A name server that was silent may have lost the slaves, which register again within 10 s. */
+    private static final Duration SETTLING = Duration.ofSeconds(12);
+
     /** Most asynchronous masters have no slave: a silent name server only delays them. */
     private static final Duration ASYNC_PATIENCE = Duration.ofSeconds(6);
 
@@ -57,25 +60,33 @@ final class EmptyMasterGuard {
                             log.warn(
                                     "this master has no messages, waiting to learn whether a slave has silent={}",
                                     who));
-            while (silent.isPresent()) {
-                long waited = clock.nanoTime() - begin;
-                if (slaves.isEmpty()
-                        && !config.replication().isSynchronous()
-                        && waited >= ASYNC_PATIENCE.toNanos()) {
-                    log.warn("no name server answers, starting as a new broker");
-                    return;
-                }
-                if (waited >= PATIENCE.toNanos()) {
-                    throw new MqException(
-                            ErrorCategory.BUSY,
-                            "this master has no messages and can't learn whether a slave has: "
-                                    + silent.get()
-                                    + " does not answer. Start it again when that one answers or is stopped");
+            long settledNanos = 0; // since the begin
+            while (silent.isPresent() || clock.nanoTime() - begin < settledNanos) {
+                if (silent.isPresent()) {
+                    long waited = clock.nanoTime() - begin;
+                    if (slaves.isEmpty()
+                            && !config.replication().isSynchronous()
+                            && waited >= ASYNC_PATIENCE.toNanos()) {
+                        log.warn("no name server answers, starting as a new broker");
+                        return;
+                    }
+                    if (waited >= PATIENCE.toNanos()) {
+                        throw unanswered(silent.get());
+                    }
+                    settledNanos = waited + SETTLING.toNanos();
                 }
                 clock.awaitEnd(new CompletableFuture<>(), RETRY);
                 silent = ask(client, slaves);
             }
         }
+    }
+
+    private static MqException unanswered(String who) {
+        return new MqException(
+                ErrorCategory.BUSY,
+                "this master has no messages and can't learn whether a slave has: "
+                        + who
+                        + " does not answer. Start it again when that one answers or is stopped");
     }
 
     /** Adds the slaves that are registered, and asks all; returns who owes an answer. */
