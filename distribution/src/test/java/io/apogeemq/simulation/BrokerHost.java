@@ -16,7 +16,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +60,7 @@ final class BrokerHost {
     private boolean isConfiguredMaster;
     private boolean isDown = true;
     private boolean hasLostPages;
+    private boolean isStale;
 
     BrokerHost(Timeline time, Network network, Layout layout, int number) {
         this.time = time;
@@ -142,6 +146,21 @@ final class BrokerHost {
         disk.remove(STORE.resolve("confirmedOffset"));
     }
 
+    /** Starts again with a store that is stale until {@link #caughtUp}. */
+    void replaceDisk(SimulatedDisk other) {
+        kill(0);
+        disk = other;
+        isStale = true;
+    }
+
+    boolean isStale() {
+        return isStale;
+    }
+
+    void caughtUp() {
+        isStale = false;
+    }
+
     boolean isDown() {
         return isDown;
     }
@@ -222,12 +241,29 @@ final class BrokerHost {
                 .findFirst();
     }
 
-    /** The files of the log that are not empty. */
-    List<ByteBuffer> log() {
+    /** The files of the log that are not empty, by offset. */
+    SortedMap<Long, ByteBuffer> log() {
+        SortedMap<Long, ByteBuffer> files = new TreeMap<>();
+        logFiles()
+                .forEach(
+                        it ->
+                                files.put(
+                                        StoreLayout.firstOffset(it),
+                                        ByteBuffer.wrap(disk.bytesOf(it))));
+        files.values().removeIf(bytes -> bytes.equals(ByteBuffer.allocate(bytes.limit())));
+        return files;
+    }
+
+    /** What lies below has expired; 0 in a cluster where nothing may. */
+    long logStart() {
+        return layout.hasStorageFaults()
+                ? logFiles().mapToLong(StoreLayout::firstOffset).min().orElse(0)
+                : 0;
+    }
+
+    private Stream<Path> logFiles() {
         return disk.filesBelow(STORE.resolve("commitlog")).stream()
-                .map(file -> ByteBuffer.wrap(disk.bytesOf(file)))
-                .filter(bytes -> !bytes.equals(ByteBuffer.allocate(bytes.limit())))
-                .toList();
+                .filter(it -> StoreLayout.isSegmentName(it.getFileName().toString()));
     }
 
     private static Path logFile(long physicalOffset) {

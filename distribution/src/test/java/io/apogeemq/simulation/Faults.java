@@ -14,6 +14,9 @@ final class Faults {
     private static final long LONGEST = 6 * Timeline.SECOND;
     private static final long REBOOT = 2 * Timeline.SECOND;
     private static final List<Kind> FREQUENT = List.of(Kind.POWER_CUT, Kind.ISOLATION);
+    private static final List<Kind> OF_STORAGE = List.of(Kind.RETENTION, Kind.FOREIGN_FILE);
+    private static final List<Kind> GENERAL =
+            Stream.of(Kind.values()).filter(it -> !OF_STORAGE.contains(it)).toList();
     private static final List<String> THREADS =
             List.of(
                     "flush",
@@ -39,7 +42,9 @@ final class Faults {
         FULL_DISK,
         FAILING_DISK,
         NEW_MASTER,
-        CONTROLLER
+        CONTROLLER,
+        RETENTION,
+        FOREIGN_FILE
     }
 
     private final Timeline time;
@@ -71,7 +76,7 @@ final class Faults {
     /** Returns when the last fault is over. A few kinds for each seed make rare sequences likely. */
     void play(long nanos) {
         List<Kind> kinds =
-                Stream.generate(() -> time.anyOf(time.oneIn(3) ? FREQUENT : List.of(Kind.values())))
+                Stream.generate(() -> time.anyOf(time.oneIn(3) ? FREQUENT : GENERAL))
                         .limit(time.random().nextInt(2, 9))
                         .toList();
         long longestPause = time.random().nextInt(3, 10) * Timeline.SECOND;
@@ -79,7 +84,7 @@ final class Faults {
         while (time.now() < end) {
             time.sleep(time.upTo(longestPause));
             strike(
-                    time.anyOf(kinds),
+                    time.anyOf(layout.hasStorageFaults() && time.oneIn(3) ? OF_STORAGE : kinds),
                     time.oneIn(3) ? promises.master() : time.anyOf(brokers),
                     time.random().nextLong(LONGEST));
         }
@@ -106,6 +111,8 @@ final class Faults {
             case FAILING_DISK -> spoilDisk(broker, SimulatedDisk::fail, nanos);
             case NEW_MASTER -> changeMaster(nanos);
             case CONTROLLER -> strikeController(nanos);
+            case RETENTION -> operator.deleteExpired();
+            case FOREIGN_FILE -> fillDisk(broker.disk(), nanos);
         }
         overAt = Math.max(overAt, time.now() + Math.max(REBOOT, nanos));
         promises.checkAll();
@@ -142,6 +149,12 @@ final class Faults {
             spoil.accept(broker.disk());
             time.after(nanos, () -> broker.kill(0));
         }
+    }
+
+    /** Another program takes the space and gives it back, while the broker runs. */
+    private void fillDisk(SimulatedDisk disk, long nanos) {
+        disk.setNearlyFull(true);
+        time.after(nanos, () -> disk.setNearlyFull(false));
     }
 
     private void changeMaster(long nanos) {

@@ -6,8 +6,10 @@ import java.util.List;
  * The cluster of one seed.
  *
  * @param minCopies the setting {@code minInSyncReplicas}
+ * @param hasStorageFaults whether messages expire, disks fill, and a store goes stale
  */
-record Layout(Kind kind, int brokers, int minCopies, boolean isSyncFlush) {
+record Layout(
+        Kind kind, int brokers, int minCopies, boolean isSyncFlush, boolean hasStorageFaults) {
     /** How masters are chosen, and what they wait for. */
     enum Kind {
         ELECTED,
@@ -18,12 +20,13 @@ record Layout(Kind kind, int brokers, int minCopies, boolean isSyncFlush) {
 
     static Layout draw(Timeline time) {
         boolean isSyncFlush = time.oneIn(3);
+        boolean storage = Math.floorMod(time.seed(), 4) == 2;
         return switch (time.random().nextInt(10)) {
-            case 0, 1 -> new Layout(Kind.SYNC_MASTER, 2, 1, isSyncFlush);
-            case 2 -> new Layout(Kind.ASYNC_MASTER, 2, 1, isSyncFlush);
-            case 3 -> new Layout(Kind.ELECTED_UNCLEANLY, 2, 1, isSyncFlush);
-            case 4 -> new Layout(Kind.ELECTED, 2, 1, isSyncFlush);
-            default -> new Layout(Kind.ELECTED, 3, time.oneIn(2) ? 1 : 2, isSyncFlush);
+            case 0, 1 -> new Layout(Kind.SYNC_MASTER, 2, 1, isSyncFlush, storage);
+            case 2 -> new Layout(Kind.ASYNC_MASTER, 2, 1, isSyncFlush, storage);
+            case 3 -> new Layout(Kind.ELECTED_UNCLEANLY, 2, 1, isSyncFlush, storage);
+            case 4 -> new Layout(Kind.ELECTED, 2, 1, isSyncFlush, storage);
+            default -> new Layout(Kind.ELECTED, 3, time.oneIn(2) ? 1 : 2, isSyncFlush, storage);
         };
     }
 
@@ -38,6 +41,7 @@ record Layout(Kind kind, int brokers, int minCopies, boolean isSyncFlush) {
                 "brokerRole=" + (isMaster && !isElected() ? kind : "SLAVE"),
                 "brokerId=" + (isMaster ? 0 : 1),
                 "minInSyncReplicas=" + minCopies,
+                "fileReservedTime=" + (hasStorageFaults ? 0 : 72),
                 "flushDiskType=" + (isSyncFlush ? "SYNC_FLUSH" : "ASYNC_FLUSH"));
     }
 }

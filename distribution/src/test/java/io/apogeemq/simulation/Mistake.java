@@ -51,6 +51,8 @@ enum Mistake {
             "pull/PullProcessor",
             "store.hasUnconfirmedTail()",
             "!WRONG && $0"),
+    TRUNCATES_WHAT_WAS_CONFIRMED(
+            Layout.Kind.SYNC_MASTER, "replication/Follower", "end > behind", "!WRONG && $0"),
     IGNORES_ITS_EXPIRED_LEASE(
             Layout.Kind.ELECTED_UNCLEANLY,
             "failover/RoleKeeper",

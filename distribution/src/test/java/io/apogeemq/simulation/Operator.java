@@ -9,6 +9,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
+import io.apogeemq.remoting.protocol.offset.GetMinOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import java.time.Duration;
@@ -86,10 +87,21 @@ final class Operator {
         process.after(Timeline.SECOND, this::watchController);
     }
 
+    void deleteExpired() {
+        client.oneway(
+                promises.master().address(),
+                RemotingCommand.request(RequestCode.DELETE_EXPIRED_COMMITLOG, CommandHeader.EMPTY));
+    }
+
+    /** The slave of a configured master. */
+    BrokerHost slave() {
+        return brokers.get(1 - brokers.indexOf(promises.master()));
+    }
+
     /** Swaps the roles of a configured master and its slave. */
     void promoteSlave(long masterDownNanos) {
         BrokerHost master = promises.master();
-        BrokerHost slave = brokers.get(1 - brokers.indexOf(master));
+        BrokerHost slave = slave();
         if (slave.isRunning() && !slave.mayLackMessages()) {
             master.kill(masterDownNanos);
             master.configure(false);
@@ -110,6 +122,11 @@ final class Operator {
         return status(slave).filter(it -> it.state().contains("lacks confirmed")).isPresent();
     }
 
+    /** Whether a slave does not follow, because it has no message in common with the master. */
+    boolean isForeign(BrokerHost slave) {
+        return status(slave).filter(it -> it.state().contains("none of our messages")).isPresent();
+    }
+
     private Optional<HaStatus> status(BrokerHost broker) {
         return ask(
                         broker,
@@ -126,11 +143,25 @@ final class Operator {
                 .orElse(-1L);
     }
 
+    /** The first offset of the queue that has not expired. */
+    long queueStart(BrokerHost broker) {
+        if (broker.logStart() == 0) {
+            return 0;
+        }
+        return ask(
+                        broker,
+                        RemotingCommand.request(
+                                RequestCode.GET_MIN_OFFSET,
+                                new GetMinOffsetRequestHeader(Producers.TOPIC, 0)))
+                .map(it -> it.fields().requireLong("offset"))
+                .orElse(0L);
+    }
+
     /** The names of the messages in the queue. */
-    List<String> queue(BrokerHost broker) {
+    List<String> queue(BrokerHost broker, long from) {
         List<String> names = new ArrayList<>();
         Optional<RemotingCommand> more =
-                ask(broker, Reader.request(GroupName.TOOLS_CONSUMER, 0, 0));
+                ask(broker, Reader.request(GroupName.TOOLS_CONSUMER, from, 0));
         while (more.isPresent()) {
             RecordDecoder.decodeAll(more.get().bodyBytes())
                     .forEach(it -> names.add(Reader.nameOf(it)));

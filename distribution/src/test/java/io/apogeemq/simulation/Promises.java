@@ -24,7 +24,9 @@ final class Promises {
     private record Promise(String name, long physicalOffset) {
         boolean isKeptBy(BrokerHost broker) {
             return broker.has(
-                    physicalOffset + BODY_POSITION, name.getBytes(StandardCharsets.US_ASCII));
+                            physicalOffset + BODY_POSITION,
+                            name.getBytes(StandardCharsets.US_ASCII))
+                    || physicalOffset < broker.logStart();
         }
     }
 
@@ -65,7 +67,11 @@ final class Promises {
 
     /** The messages that consumers must get. */
     List<String> names() {
-        return promises.stream().map(Promise::name).toList();
+        long logStart = master.logStart();
+        return promises.stream()
+                .filter(it -> it.physicalOffset() >= logStart)
+                .map(Promise::name)
+                .toList();
     }
 
     // ---- clients
@@ -77,7 +83,9 @@ final class Promises {
         Promise promise = new Promise(name, physicalOffset);
         add(promise);
         long copies =
-                brokers.stream().filter(it -> it.mayLackMessages() || promise.isKeptBy(it)).count();
+                brokers.stream()
+                        .filter(it -> it.mayLackMessages() || it.isStale() || promise.isKeptBy(it))
+                        .count();
         time.check(copies >= layout.minCopies(), () -> promise + " has too few copies");
     }
 
@@ -99,9 +107,12 @@ final class Promises {
     }
 
     private void check(Promise promise) {
+        if (promise.physicalOffset() < master.logStart()) {
+            return; // expired
+        }
         for (BrokerHost keeper : keepers) {
             time.check(
-                    keeper.mayLackMessages() || promise.isKeptBy(keeper),
+                    keeper.mayLackMessages() || keeper.isStale() || promise.isKeptBy(keeper),
                     () -> keeper + " of " + keepers + " lacks " + promise);
         }
     }
@@ -121,7 +132,7 @@ final class Promises {
         epoch = group.epoch();
         if (layout.kind() == Layout.Kind.ELECTED_UNCLEANLY
                 && !keepers.isEmpty()
-                && !keepers.contains(master)) {
+                && (!keepers.contains(master) || master.isStale())) {
             makeVoid();
         }
         keepers = group.inSync().stream().map(id -> brokerAt(group.address(id))).toList();

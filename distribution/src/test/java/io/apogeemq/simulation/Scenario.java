@@ -3,6 +3,7 @@ package io.apogeemq.simulation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -79,7 +80,8 @@ final class Scenario {
 
     private void run() {
         log.info("{}", layout);
-        new NameServer().start(new SimulatedProcess(time, network, NameServer.HOST));
+        SimulatedProcess nameServer = new SimulatedProcess(time, network, NameServer.HOST);
+        new NameServer().start(nameServer);
         controllers.restart(0);
         brokers.forEach(BrokerHost::start);
         producers.start();
@@ -92,18 +94,33 @@ final class Scenario {
             time.sleep(Timeline.SECOND);
         }
 
+        Optional<StaleStores> stale =
+                layout.hasStorageFaults()
+                        ? Optional.of(
+                                new StaleStores(
+                                        time, layout, brokers, nameServer, operator, promises))
+                        : Optional.empty();
+        stale.ifPresent(it -> it.backUpWithin(FAULTY_TIME));
         new Faults(time, network, layout, brokers, controllers, operator, promises)
                 .play(FAULTY_TIME);
 
         log.info("the faults are over");
         long healedAt = time.now();
         await(() -> outage(healedAt));
+        stale.ifPresent(this::recoverFrom);
         if (layout.isElected() && layout.isSyncFlush() && time.oneIn(4)) {
             hangDiskOfMaster();
         }
         producers.stop();
         await(this::difference);
         promises.checkAll();
+    }
+
+    private void recoverFrom(StaleStores stale) {
+        stale.strike();
+        long startedAt = time.now();
+        await(() -> outage(startedAt));
+        brokers.forEach(BrokerHost::caughtUp);
     }
 
     /** A fault that does not end by itself: another broker has to lead. */
@@ -133,7 +150,12 @@ final class Scenario {
 
     private String outage(long since) {
         if (promises.hadTotalLoss() && layout.kind() != Layout.Kind.ASYNC_MASTER) {
-            brokers.stream().filter(operator::isRefusing).forEach(BrokerHost::forgetConfirmed);
+            // Nobody gives way to a stale store.
+            boolean isAnyStale = brokers.stream().anyMatch(BrokerHost::isStale);
+            brokers.stream()
+                    .filter(it -> it.isStale() || !isAnyStale)
+                    .filter(operator::isRefusing)
+                    .forEach(BrokerHost::forgetConfirmed);
         }
         if (producers.lastSuccessAt() <= since) {
             return "no send succeeds";
@@ -142,7 +164,8 @@ final class Scenario {
     }
 
     private String difference() {
-        List<String> queue = operator.queue(promises.master());
+        long first = operator.queueStart(promises.master());
+        List<String> queue = operator.queue(promises.master(), first);
         Set<String> stored = new HashSet<>();
         List<String> doubled = queue.stream().filter(name -> !stored.add(name)).toList();
         List<String> lost =
@@ -158,13 +181,16 @@ final class Scenario {
             return "doubled " + doubled + ", lost " + lost + ", skipped " + skipped;
         }
         for (BrokerHost broker : brokers) {
-            if (!broker.log().equals(promises.master().log())) {
+            // An earlier master may have deleted more than this one.
+            long logStart = Math.max(broker.logStart(), promises.master().logStart());
+            long from = Math.max(first, operator.queueStart(broker));
+            if (!broker.log().tailMap(logStart).equals(promises.master().log().tailMap(logStart))) {
                 return broker + " has another log";
             }
-            if (operator.committedOffset(broker) != queue.size()) {
+            if (operator.committedOffset(broker) != first + queue.size()) {
                 return broker + " has another consume offset";
             }
-            if (!operator.queue(broker).equals(queue)) {
+            if (!operator.queue(broker, from).equals(queue.stream().skip(from - first).toList())) {
                 return broker + " has another queue";
             }
         }

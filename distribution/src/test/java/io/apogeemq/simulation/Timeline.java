@@ -35,6 +35,7 @@ final class Timeline {
         private static final long serialVersionUID = 1L;
     }
 
+    private final long seed;
     private final SplittableRandom random;
     private final PriorityQueue<Event> events = new PriorityQueue<>();
     private final List<Carrier> carriers = new ArrayList<>();
@@ -47,6 +48,7 @@ final class Timeline {
     private String actor = "";
 
     Timeline(long seed) {
+        this.seed = seed;
         this.random = new SplittableRandom(seed);
     }
 
@@ -69,6 +71,10 @@ final class Timeline {
     /** A random time below a limit; short ones are more likely. */
     long upTo(long nanos) {
         return random.nextLong(1 + random.nextLong(nanos));
+    }
+
+    long seed() {
+        return seed;
     }
 
     /** Differs between any two histories, for all practical purposes. */

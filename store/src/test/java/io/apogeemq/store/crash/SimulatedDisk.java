@@ -54,6 +54,7 @@ public final class SimulatedDisk implements StoreFiles {
     private long cutAt = NEVER;
     private boolean off;
     private boolean isFull;
+    private boolean isNearlyFull;
     private boolean isFailing;
     private boolean writesBack = true;
     private Predicate<Path> lostForces = path -> false;
@@ -98,6 +99,11 @@ public final class SimulatedDisk implements StoreFiles {
     /** Whether new bytes are refused for lack of space. */
     public void setFull(boolean full) {
         isFull = full;
+    }
+
+    /** Other files take 96 % of the space; writes still succeed. */
+    public void setNearlyFull(boolean nearlyFull) {
+        isNearlyFull = nearlyFull;
     }
 
     /** From now on writes and forces of files answer EIO. */
@@ -440,7 +446,7 @@ public final class SimulatedDisk implements StoreFiles {
     @Override
     public long usableBytes(Path path) {
         checkPower();
-        return isFull ? 0 : TOTAL_BYTES / 2;
+        return isFull ? 0 : TOTAL_BYTES / (isNearlyFull ? 25 : 2);
     }
 
     @Override
