@@ -23,6 +23,7 @@ import io.apogeemq.store.LogOffsets;
 import io.apogeemq.store.StoreException;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.flush.FlushConfig;
+import io.apogeemq.store.retention.DiskRoom;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -238,6 +239,7 @@ public final class BrokerServer implements AutoCloseable {
         }
         if (next.isMaster()) {
             if (elected.isPresent()) {
+                store.get().retention().keepUnexpiredWhile(elected.get().roles::expectsHandOver);
                 elected.get().epochs.begin(next.leadership().epoch(), store.applyAll());
             } else {
                 store.fetchFromOtherSlaves(config.with(settings).member());
@@ -346,7 +348,20 @@ public final class BrokerServer implements AutoCloseable {
             if (hasFailed || store.isBroken() || flushHangs || changeHangs) {
                 return Condition.LEAVING;
             }
+            if (store.isOutdated()) {
+                return Condition.OUTDATED;
+            }
             return store.isIncomplete() ? Condition.RECOVERING : Condition.READY;
+        }
+
+        @Override
+        public DiskRoom room() {
+            return store.get().retention().room();
+        }
+
+        @Override
+        public void markOutdated() throws IOException {
+            store.markOutdated();
         }
 
         @Override

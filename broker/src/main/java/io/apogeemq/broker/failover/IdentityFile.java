@@ -11,7 +11,8 @@ import java.util.Optional;
 /**
  * The id that the controller has given to this broker, in RocketMQ's format: {@code
  * clusterName#brokerName#brokerId}. While the broker applies for it, the same with {@code
- * #registerCheckCode} is in a second file: after a crash it applies again with the same code.
+ * #registerCheckCode} is in a second file: after a crash it applies again with the same code. A
+ * third has the <em>generation</em> in place of the id: a number that grows with each registration.
  *
  * <p>Threads: confined to one.
  */
@@ -19,6 +20,7 @@ final class IdentityFile {
     private final BrokerIdentity broker;
     private final AtomicFile file;
     private final AtomicFile application;
+    private final AtomicFile generation;
 
     /**
      * An id that the broker applies for.
@@ -31,11 +33,22 @@ final class IdentityFile {
         this.broker = broker;
         this.file = new AtomicFile(files, path);
         this.application = new AtomicFile(files, path.resolveSibling(path.getFileName() + "-temp"));
+        this.generation =
+                new AtomicFile(files, path.resolveSibling(path.getFileName() + "-generation"));
     }
 
     /** The id, if this broker has one. */
     Optional<Long> id() throws IOException {
         return read(file).map(fields -> Long.parseLong(fields[2]));
+    }
+
+    /** The generation; 0 if this store has never registered with one. */
+    long generation() throws IOException {
+        return read(generation).map(fields -> Long.parseLong(fields[2])).orElse(0L);
+    }
+
+    void setGeneration(long next) throws IOException {
+        generation.replace(text("#" + next));
     }
 
     /** The application that was under way. */

@@ -6,8 +6,10 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.controller.ApplyBrokerIdRequestHeader;
 import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
 import io.apogeemq.remoting.protocol.controller.NextBrokerIdResponseHeader;
 import io.apogeemq.remoting.protocol.controller.RegisterToControllerRequestHeader;
+import io.apogeemq.remoting.protocol.controller.StoreHistoryHeader;
 import java.io.IOException;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -15,6 +17,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gets an id for this broker from the controller, and registers it there.
+ *
+ * <p>The store and the controller both keep the generation of the last registration, the store first.
+ * So a store with a lower one is a copy from before that. A later copy shows by a log that is shorter
+ * than in the last heartbeat.
  *
  * <p>Threads: confined to one, which waits for the controller.
  */
@@ -36,16 +42,68 @@ final class Membership {
     }
 
     /** Registers this process, and returns its id. */
-    long register() throws IOException {
+    long register(RoleKeeper.Broker broker) throws IOException {
         Optional<Long> known = file.id();
         long id = known.isPresent() ? confirm(known.get()) : obtainId();
+        StoreHistoryHeader history = history(id);
+        long generation = file.generation();
+        if (generation < history.generation() || hasShrunk(broker, history)) {
+            broker.markOutdated();
+            log.warn(
+                    "this store is older than the one that last had its id; it leads only when it has caught up,"
+                            + " or by electMaster id={} generation={} lastGeneration={} logEnd={} lastConfirmed={}",
+                    id,
+                    generation,
+                    history.generation(),
+                    broker.logEnd(),
+                    history.confirmedOffset());
+        }
         controller.call(
                 RequestCode.CONTROLLER_REGISTER_BROKER,
-                new RegisterToControllerRequestHeader(
-                        identity.clusterName(), identity.brokerName(), id, identity.address()),
+                registration(id, advance(Math.max(generation, history.generation()))),
                 NO_BODY,
                 (fields, response) -> true);
         return id;
+    }
+
+    private RegisterToControllerRequestHeader registration(long id, long generation) {
+        return new RegisterToControllerRequestHeader(
+                identity.clusterName(), identity.brokerName(), id, identity.address(), generation);
+    }
+
+    private StoreHistoryHeader history(long id) throws IOException {
+        try {
+            return controller.call(
+                    RequestCode.GET_STORE_HISTORY,
+                    registration(id, 0),
+                    NO_BODY,
+                    (fields, response) -> StoreHistoryHeader.read(fields));
+        } catch (ControllerClient.Refused e) {
+            if (e.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+                throw e;
+            }
+            return StoreHistoryHeader.NONE; // a controller of an earlier release
+        }
+    }
+
+    /** A store that is recovering knows why its log is shorter. */
+    private static boolean hasShrunk(RoleKeeper.Broker broker, StoreHistoryHeader history) {
+        return broker.condition() == Condition.READY
+                && broker.epoch() <= history.epoch()
+                && broker.logEnd() < history.confirmedOffset();
+    }
+
+    /** Returns the next generation; 0 if it can't be saved, since a full disk must not keep a broker out. */
+    private long advance(long generation) {
+        try {
+            file.setGeneration(generation + 1);
+            return generation + 1;
+        } catch (IOException e) {
+            log.warn(
+                    "the generation of the store can't be saved, check the disk why={}",
+                    e.toString());
+            return 0;
+        }
     }
 
     /** A controller that has lost its data does not know the id, or has given it to another broker. */
@@ -63,7 +121,10 @@ final class Membership {
     }
 
     private long obtainId() throws IOException {
-        Optional<IdentityFile.Application> application = file.application();
+        // One from another address came with a copied store, and would get its id again.
+        Optional<IdentityFile.Application> application =
+                file.application()
+                        .filter(it -> it.checkCode().startsWith(identity.address() + ";"));
         if (application.isEmpty() || !isGranted(application.get())) {
             application = Optional.of(applyForNextId());
         }

@@ -14,11 +14,14 @@ import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.AlterSyncStateSetRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Room;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatResponseHeader;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.GetReplicaInfoRequestHeader;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
 import io.apogeemq.remoting.protocol.controller.SyncStateSet;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
+import io.apogeemq.store.retention.DiskRoom;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +50,7 @@ public final class RoleKeeper implements AutoCloseable {
     private static final int UNKNOWN_EPOCH = -1;
     private static final byte[] NO_BODY = {};
 
-    /** The broker whose role this is. No method waits. */
+    /** The broker whose role this is. Only {@link #markOutdated} waits. */
     public interface Broker {
         /** Begins to make it the master. */
         void lead(Leadership leadership);
@@ -70,18 +73,28 @@ public final class RoleKeeper implements AutoCloseable {
         /** Whether it can lead. */
         Condition condition();
 
+        /** Whether it has the disk space to lead. */
+        DiskRoom room();
+
+        /** Notes on disk that its store is an old copy, until it has caught up or leads. */
+        void markOutdated() throws IOException;
+
         /** Its slaves, once it is the master of this epoch. */
         Optional<Slaves> slaves(int epoch);
     }
 
     /** What the controller has decided. */
-    private record Decision(MasterHeader master, SyncStateSet inSync) {
+    private record Decision(MasterHeader master, SyncStateSet inSync, boolean canHandOver) {
         static Optional<Decision> read(HeaderFields fields, RemotingCommand response) {
-            MasterHeader master = MasterHeader.read(fields);
+            var header = ControllerHeartbeatResponseHeader.read(fields);
+            MasterHeader master = header.master();
             return master.masterBrokerId() == MasterHeader.NO_VALUE || !response.body().isReadable()
                     ? Optional.empty()
                     : Optional.of(
-                            new Decision(master, SyncStateSet.fromJson(response.bodyBytes())));
+                            new Decision(
+                                    master,
+                                    SyncStateSet.fromJson(response.bodyBytes()),
+                                    header.canHandOver()));
         }
     }
 
@@ -91,6 +104,7 @@ public final class RoleKeeper implements AutoCloseable {
     private final Caller client;
     private final ControllerClient controller;
     private final Membership membership;
+    private final HandOver handOver;
     private final Clock clock;
     private final Loop thread;
     private volatile boolean isWoken = true;
@@ -103,6 +117,7 @@ public final class RoleKeeper implements AutoCloseable {
 
     // confined to heartbeat
     private long id = NOT_REGISTERED;
+    private boolean isRegistered;
     private long dueNanos;
     private int undecidedAt =
             UNKNOWN_EPOCH; // epoch of an in-sync set that a request may still change
@@ -119,6 +134,7 @@ public final class RoleKeeper implements AutoCloseable {
         this.broker = broker;
         this.clock = machine.clock();
         this.leaseFromNanos = clock.nanoTime() - config.leaseNanos();
+        this.handOver = new HandOver(clock);
         this.client = machine.client();
         this.controller = new ControllerClient(client, config.controllers(), clock);
         this.membership =
@@ -152,6 +168,11 @@ public final class RoleKeeper implements AutoCloseable {
         return master;
     }
 
+    /** Whether another member is expected to take over if this master is short of disk space. */
+    public boolean expectsHandOver() {
+        return handOver.isExpected();
+    }
+
     private long turn() {
         long now = clock.nanoTime();
         if (!isWoken && dueNanos - now > 0) {
@@ -160,21 +181,33 @@ public final class RoleKeeper implements AutoCloseable {
         isWoken = false;
         dueNanos = now + FailoverConfig.HEARTBEAT.toNanos();
         try {
-            if (id == NOT_REGISTERED) {
-                id = membership.register();
+            if (!isRegistered) {
+                id = membership.register(broker);
+                isRegistered = true;
             }
             heartbeat();
             lastProblem = "";
             broker.failingTasks().succeeded(TASK);
         } catch (ControllerClient.Refused e) {
             if (e.code() == ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED) {
-                id = NOT_REGISTERED;
+                isRegistered = false;
+            } else if (e.code() == ResponseCode.CONTROLLER_BROKER_ID_INVALID) {
+                giveUpRole();
             }
             problem(e);
         } catch (IOException | RuntimeException e) { // another process may answer anything
             problem(e);
         }
         return 0;
+    }
+
+    /** A copy of this store took the id while this broker was silent. Two must not report under it. */
+    private void giveUpRole() {
+        master = Optional.empty();
+        if (leadingEpoch != 0) {
+            leadingEpoch = 0;
+            broker.follow(id);
+        }
     }
 
     private void problem(Exception e) {
@@ -201,7 +234,9 @@ public final class RoleKeeper implements AutoCloseable {
                                 config.silenceLimit().toMillis(),
                                 config.priority()),
                         broker.condition(),
-                        true);
+                        true,
+                        Room.valueOf(broker.room().name()),
+                        broker.slaves(leadingEpoch).map(Slaves::eligible).orElse(Set.of()));
         controller.tellOthers(RequestCode.BROKER_HEARTBEAT, header);
         Optional<Decision> answered =
                 controller.call(RequestCode.BROKER_HEARTBEAT, header, NO_BODY, Decision::read);
@@ -214,6 +249,8 @@ public final class RoleKeeper implements AutoCloseable {
                 wake();
             }
             lead(now.master(), now.inSync());
+            answered.ifPresent(
+                    it -> handOver.onAnswer(it.canHandOver(), !others(it.inSync()).isEmpty()));
         } else {
             leadingEpoch = 0;
             master =
@@ -261,6 +298,7 @@ public final class RoleKeeper implements AutoCloseable {
     private void lead(MasterHeader elected, SyncStateSet inSync) throws IOException {
         int epoch = elected.masterEpoch();
         if (epoch != leadingEpoch) {
+            handOver.onElected(leadingEpoch == 0 && master.isEmpty());
             leadingEpoch = epoch;
             master = Optional.empty();
             // An election that this log has missed may not have been clean.

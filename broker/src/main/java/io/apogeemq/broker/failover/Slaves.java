@@ -7,6 +7,9 @@ public interface Slaves {
     /** Those that should be in sync. From now on the master waits for them, until {@link #grant}. */
     Set<Long> propose();
 
+    /** Those of the last proposal that do not follow, and are in it only to stay electable. */
+    Set<Long> eligible();
+
     /** These are in sync, and the controller can no longer grant an earlier proposal. */
     void grant(Set<Long> inSync);
 }

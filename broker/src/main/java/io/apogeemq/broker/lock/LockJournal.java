@@ -55,7 +55,7 @@ public final class LockJournal implements LockKeeper {
         this.locks = locks;
         this.store = store;
         this.host = host;
-        this.ackPolicy = ackPolicy;
+        this.ackPolicy = ackPolicy.withinClientPatience();
     }
 
     /** Restores the locks of earlier masters as soon as their records can be read. */

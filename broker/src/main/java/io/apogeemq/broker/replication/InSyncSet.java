@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -34,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * An elected master also waits for members that have left, until the controller agrees: one of them
- * might be elected.
+ * might be elected. Below the minimum of copies it takes no messages anyway, so it does not ask: the
+ * last ones to leave stay <em>eligible</em>, and nothing is confirmed without them.
  *
  * <p>Threads: reports come from one thread per replica; {@code lock} guards who is a member, and the
  * limit that the store gets. The store confirms without the lock, because that completes responses.
@@ -55,6 +57,8 @@ final class InSyncSet implements Replicas, Slaves {
     private final Map<Long, Lost> lost = new HashMap<>(); // by id; guarded by lock
     private final Set<Long> held = new HashSet<>(); // ids that might be elected; guarded by lock
 
+    private final AtomicLong neededEnd = new AtomicLong(); // see mustConfirm
+    private volatile Set<Long> eligible = Set.of(); // written by: heartbeat
     private boolean isClosed; // guarded by lock
 
     // written under lock
@@ -324,7 +328,28 @@ final class InSyncSet implements Replicas, Slaves {
                         wanted.add(id);
                     }
                 });
+        Set<Long> kept = new TreeSet<>(keepsEligible(wanted) ? granted : Set.of());
+        kept.removeAll(wanted);
+        eligible = kept;
+        wanted.addAll(kept);
         return wanted;
+    }
+
+    /** Not at the price of pulls, locks or commits, which go on with any number of replicas. */
+    private boolean keepsEligible(Set<Long> following) {
+        return 1 + following.size() < config.minCopies()
+                && !store.hasUnconfirmedTail()
+                && neededEnd.get() <= store.confirmed().value();
+    }
+
+    @Override
+    public Set<Long> eligible() {
+        return eligible;
+    }
+
+    @Override
+    public void mustConfirm(long endOffset) {
+        neededEnd.accumulateAndGet(endOffset, Math::max);
     }
 
     @Override
@@ -437,7 +462,8 @@ final class InSyncSet implements Replicas, Slaves {
             return "asynchronous: messages are acknowledged without waiting for slaves";
         }
         if (shortage().isPresent()) {
-            return "refusing messages: too few slaves are in sync";
+            return "refusing messages: too few slaves are in sync"
+                    + (eligible.isEmpty() ? "" : "; ids " + eligible + " can still be elected");
         }
         if (hasMembers()) {
             return "synchronous: messages are acknowledged when all slaves in sync have them";

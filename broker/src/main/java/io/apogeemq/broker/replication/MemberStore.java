@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A store is <em>incomplete</em> while it may lack messages or tables that the others count on:
  * when it is new, after a power cut under ASYNC_FLUSH, and after a truncation. A file says so, also
- * over further restarts, until it has caught up.
+ * over further restarts, until it has caught up. It is also <em>outdated</em> if the controller has
+ * known a newer store under its id.
  *
  * <p>Threads: one at a time opens and closes; any reads.
  */
@@ -49,6 +50,7 @@ public final class MemberStore implements AutoCloseable {
     private final Machine machine;
     private volatile MessageStore store; // the latest one; null before the first is open
     private volatile boolean isIncomplete;
+    private volatile boolean isOutdated;
     private volatile boolean isReplicated;
 
     public MemberStore(Config config, StoreFiles files, ArrivalListener arrivals, Machine machine) {
@@ -58,11 +60,16 @@ public final class MemberStore implements AutoCloseable {
         this.arrivals = arrivals;
         this.machine = machine;
         this.isIncomplete = files.exists(incompleteMarker(config.configDir()));
+        this.isOutdated = files.exists(outdatedMarker());
         this.isReplicated = files.exists(replicatedMarker());
     }
 
     public static Path incompleteMarker(Path configDir) {
         return configDir.resolve("isIncomplete");
+    }
+
+    private Path outdatedMarker() {
+        return config.configDir().resolve("isOutdated");
     }
 
     private Path replicatedMarker() {
@@ -185,6 +192,16 @@ public final class MemberStore implements AutoCloseable {
         files.createMarker(incompleteMarker(config.configDir()));
     }
 
+    public boolean isOutdated() {
+        return isOutdated;
+    }
+
+    public void markOutdated() throws IOException {
+        markIncomplete();
+        isOutdated = true;
+        files.createMarker(outdatedMarker());
+    }
+
     /** Notes for good that another broker has this log too: after a power cut none may answer. */
     public void markReplicated() {
         try {
@@ -198,6 +215,11 @@ public final class MemberStore implements AutoCloseable {
     }
 
     public void markComplete() throws IOException {
+        if (isOutdated) {
+            files.delete(outdatedMarker());
+            files.forceDirectory(config.configDir());
+            isOutdated = false;
+        }
         if (isIncomplete) {
             files.delete(incompleteMarker(config.configDir()));
             files.forceDirectory(config.configDir());

@@ -75,6 +75,9 @@ public final class AckPolicy {
     /** Clients give up after three seconds. */
     public static final Duration CLIENT_PATIENCE = Duration.ofMillis(2500);
 
+    /** The limit of the policy for sends: none but the configured one. */
+    private static final long OF_PRODUCERS = Long.MAX_VALUE;
+
     private final boolean waitsForFlush;
     private final AtomicLong configuredNanos; // written by: admin
     private final long maxTimeoutNanos;
@@ -94,7 +97,7 @@ public final class AckPolicy {
         this(
                 config.waitsForFlush(),
                 new AtomicLong(config.ackTimeout().toNanos()),
-                Long.MAX_VALUE,
+                OF_PRODUCERS,
                 confirmed,
                 replicas,
                 timer,
@@ -118,7 +121,10 @@ public final class AckPolicy {
         this.clock = clock;
     }
 
-    /** A policy that answers before clients give up, however long producers are set to wait. */
+    /**
+     * The policy for other requests than sends. It answers before clients give up, however long
+     * producers are set to wait, and does not wait for members that are merely eligible.
+     */
     public AckPolicy withinClientPatience() {
         return new AckPolicy(
                 waitsForFlush,
@@ -149,6 +155,9 @@ public final class AckPolicy {
      * @param producerWaits false if the producer does not want to wait
      */
     public void acknowledge(long endOffset, boolean producerWaits, Reply reply, Answers answers) {
+        if (maxTimeoutNanos != OF_PRODUCERS) {
+            replicas.mustConfirm(endOffset);
+        }
         if (!producerWaits || !reply.isWanted()) {
             reply.send(answers.safe());
             return;

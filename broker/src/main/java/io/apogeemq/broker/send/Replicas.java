@@ -40,6 +40,9 @@ public interface Replicas {
         return false;
     }
 
+    /** A request that is served with any number of replicas needs the log confirmed up to here. */
+    default void mustConfirm(long endOffset) {}
+
     /** Why messages are refused, e.g. because there are too few replicas. Usually empty. */
     Optional<RequestRefused> shortage();
 }

@@ -199,6 +199,24 @@ class InSyncSetTest {
     }
 
     @Test
+    void belowTheMinimumTheLastMemberStaysEligibleUntilAnotherJoins() {
+        InSyncSet set =
+                set(2, false, new Leadership(1, "elected", true, Set.of(1L), () -> true, () -> {}));
+        set.remove(joined(set, 1), "closed");
+        clock.advance(ReplicationConfig.SILENCE);
+        long end = append();
+
+        set.grant(set.propose());
+        assertEquals(Set.of(1L), set.eligible());
+        assertTrue(store.confirmed().value() < end);
+
+        joined(set, 2);
+        set.grant(set.propose());
+        assertEquals(Set.of(), set.eligible());
+        assertTrue(set.have(end));
+    }
+
+    @Test
     void aReplicaIsWaitedForOnceItIsProposed() {
         InSyncSet set = elected(Set.of());
         InSyncSet.Replica replica = joined(set, 1);

@@ -24,6 +24,9 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
+import io.apogeemq.remoting.protocol.controller.RegisterToControllerRequestHeader;
+import io.apogeemq.remoting.protocol.controller.StoreHistoryHeader;
 import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
 import io.apogeemq.remoting.protocol.lock.LockBatchResponseBody;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
@@ -39,7 +42,6 @@ import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.remoting.transport.ConnectionOptions;
 import io.apogeemq.remoting.transport.EventLoops;
-import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -68,6 +70,7 @@ final class BrokerGroup implements AutoCloseable {
                     ClientConfig.DEFAULT, loops, ProcessorTable.NONE, ConnectionListener.NONE);
     private final NamesrvServer namesrv;
     private final Map<String, BrokerServer> members = new HashMap<>(); // by folder
+    private final Map<String, FillingDisk> disks = new HashMap<>(); // by folder
     private ControllerServer controller; // null: none
     private String controllers;
     private Machine machine = Machine.of(loops);
@@ -86,11 +89,14 @@ final class BrokerGroup implements AutoCloseable {
 
     /** Starts a member with its files in a folder. */
     BrokerServer start(String folder, String... settings) {
-        BrokerServer broker =
-                new BrokerServer(config(folder, settings), machine, StoreFiles.onDisk());
+        BrokerServer broker = new BrokerServer(config(folder, settings), machine, disk(folder));
         members.put(folder, broker);
         broker.start();
         return broker;
+    }
+
+    FillingDisk disk(String folder) {
+        return disks.computeIfAbsent(folder, it -> new FillingDisk());
     }
 
     /** Members that start from now on find this time on their clock. */
@@ -155,7 +161,7 @@ final class BrokerGroup implements AutoCloseable {
     /** Address of the only controller, which is started on first use. */
     String controllerAddress() {
         if (controller == null) {
-            String address = "127.0.0.1:" + TestPorts.next();
+            String address = controllers == null ? "127.0.0.1:" + TestPorts.next() : controllers;
             int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
             controller =
                     new ControllerServer(
@@ -179,6 +185,33 @@ final class BrokerGroup implements AutoCloseable {
             this.controllers = address;
         }
         return controllers;
+    }
+
+    /** Asks for an election as a broker does, and returns why there is none. */
+    String askForMaster() {
+        CommandHeader header =
+                new ElectMasterRequestHeader(
+                        "Cluster", "group", ElectMasterRequestHeader.NO_BROKER, false);
+        RemotingCommand request =
+                RemotingCommand.request(RequestCode.CONTROLLER_ELECT_MASTER, header);
+        return call(controllers, request, answer -> String.valueOf(answer.remark()));
+    }
+
+    /** The confirmed offset in the last heartbeat of a member. */
+    long reportedOffset(BrokerServer member, long id) {
+        CommandHeader header =
+                new RegisterToControllerRequestHeader("Cluster", "group", id, member.address());
+        return call(
+                controllers,
+                RemotingCommand.request(RequestCode.GET_STORE_HISTORY, header),
+                answer -> StoreHistoryHeader.read(answer.fields()).confirmedOffset());
+    }
+
+    /** Stops the controller and then all members, so that none of them leaves the in-sync set. */
+    void stopAll() {
+        controller.close();
+        controller = null;
+        List.copyOf(members.keySet()).forEach(this::stop);
     }
 
     private static String[] with(String[] settings, String... more) {
@@ -364,8 +397,11 @@ final class BrokerGroup implements AutoCloseable {
 
     private <T> T call(
             BrokerServer broker, RemotingCommand request, Function<RemotingCommand, T> read) {
-        RemotingCommand answer =
-                client.call(broker.address(), request, Duration.ofSeconds(10)).join();
+        return call(broker.address(), request, read);
+    }
+
+    private <T> T call(String address, RemotingCommand request, Function<RemotingCommand, T> read) {
+        RemotingCommand answer = client.call(address, request, Duration.ofSeconds(10)).join();
         try {
             return read.apply(answer);
         } finally {

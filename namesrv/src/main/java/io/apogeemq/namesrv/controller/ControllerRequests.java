@@ -14,6 +14,7 @@ import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_REGISTER_BROKER;
 import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_REMOVE_MEMBER;
 import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_STATUS;
 import static io.apogeemq.remoting.code.RequestCode.GET_CONTROLLER_CONFIG;
+import static io.apogeemq.remoting.code.RequestCode.GET_STORE_HISTORY;
 import static io.apogeemq.remoting.code.RequestCode.RAFT_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_CONTROLLER_CONFIG;
 
@@ -44,6 +45,7 @@ record ControllerRequests(
                 .on(CONTROLLER_GET_REPLICA_INFO, groups::replicaInfo)
                 .on(CONTROLLER_GET_SYNC_STATE_DATA, groups::syncStateData)
                 .on(CONTROLLER_GET_NEXT_BROKER_ID, groups::nextBrokerId)
+                .on(GET_STORE_HISTORY, groups::storeHistory)
                 .on(CONTROLLER_APPLY_BROKER_ID, groups::applyBrokerId, commands)
                 .on(CONTROLLER_REGISTER_BROKER, groups::register, commands)
                 .on(CONTROLLER_ELECT_MASTER, groups::electMaster, commands)

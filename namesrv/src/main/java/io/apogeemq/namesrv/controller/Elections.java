@@ -13,11 +13,11 @@ import io.apogeemq.namesrv.controller.raft.RaftListener;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -47,8 +47,8 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
     /** Number of elections under way, by broker name. */
     private final Map<String, Integer> running = new ConcurrentHashMap<>();
 
-    /** Groups for which nobody could be elected, by broker name. */
-    private final Set<String> withoutMaster = ConcurrentHashMap.newKeySet();
+    /** Why nobody could be elected, by broker name. */
+    private final Map<String, String> withoutMaster = new ConcurrentHashMap<>();
 
     private boolean wasLeading; // confined to the controller thread
     private volatile long leadingSinceNanos; // written by: Ratis' threads
@@ -117,7 +117,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
             if (isLeading) {
                 ControllerState state = raft.state();
                 heartbeats.retain(state);
-                withoutMaster.retainAll(state.groups().keySet());
+                withoutMaster.keySet().retainAll(state.groups().keySet());
                 state.groups().values().forEach(this::replaceFailedMaster);
             }
         } catch (RuntimeException e) { // one bad group must not stop the others for good
@@ -134,14 +134,15 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
             checkProcess(group);
         }
         begin(group.name());
-        ElectMaster election = election(group, BrokerGroup.NO_BROKER, new TreeSet<>());
+        Candidates candidates = candidates(group);
+        ElectMaster election = candidates.best(allowsUnclean.getAsBoolean());
         // Decided here first, so that the log does not fill with elections that change nothing.
         Answer expected = raft.state().apply(election).answer();
         if (expected.isSuccess()) {
-            submit(election);
+            submit(election, candidates);
         } else {
             end(group.name());
-            logResult(group.name(), expected);
+            logResult(group.name(), candidates.explain(expected));
         }
     }
 
@@ -160,13 +161,21 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
     /** Elects the best broker, unless there is a master. */
     CompletableFuture<Answer> electBest(BrokerGroup group) {
         begin(group.name());
-        return submit(election(group, BrokerGroup.NO_BROKER, new TreeSet<>()));
+        // The group may have changed while the request waited for a heartbeat.
+        Candidates candidates = candidates(raft.state().group(group.name()).orElse(group));
+        return submit(candidates.best(allowsUnclean.getAsBoolean()), candidates);
     }
 
     /** Elects the broker that an operator has chosen. Blocks while ports are checked. */
     CompletableFuture<Answer> elect(BrokerGroup group, long wanted) {
+        if (candidates(group).mustHandOver(wanted)) {
+            throw new RequestRefused(
+                    ResponseCode.CONTROLLER_ELECT_MASTER_FAILED,
+                    "broker id "
+                            + wanted
+                            + " is short of disk space and would hand over at once; free some first");
+        }
         SortedSet<Long> stopped = new TreeSet<>();
-
         for (long id : group.inSync()) {
             String address = group.address(id);
             if (heartbeats.checkEnd(group.name(), id, () -> probe.isRefused(address))) {
@@ -174,20 +183,22 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
             }
         }
         begin(group.name());
-        return submit(election(group, wanted, stopped));
+        Candidates candidates = candidates(group);
+        return submit(candidates.named(wanted, allowsUnclean.getAsBoolean(), stopped), candidates);
     }
 
-    private ElectMaster election(BrokerGroup group, long wanted, SortedSet<Long> stopped) {
-        return new ElectMaster(
-                group.name(),
-                wanted,
-                allowsUnclean.getAsBoolean(),
-                heartbeats.forElection(group, leadingSinceNanos),
-                stopped);
+    /** Whether the master would be replaced if it ran short of disk space. */
+    boolean canHandOver(BrokerGroup group) {
+        return candidates(group).canTakeOverFrom(group.master());
     }
 
-    private CompletableFuture<Answer> submit(ElectMaster election) {
+    private Candidates candidates(BrokerGroup group) {
+        return new Candidates(group, heartbeats, leadingSinceNanos);
+    }
+
+    private CompletableFuture<Answer> submit(ElectMaster election, Candidates candidates) {
         return raft.submit(election)
+                .thenApply(candidates::explain)
                 .whenComplete(
                         (answer, failure) -> {
                             end(election.brokerName());
@@ -199,7 +210,8 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
 
     private void logResult(String brokerName, Answer answer) {
         if (answer.code() == ResponseCode.CONTROLLER_ELECT_MASTER_FAILED) {
-            if (withoutMaster.add(brokerName)) { // brokers ask again and again
+            String logged = withoutMaster.put(brokerName, answer.remark());
+            if (!answer.remark().equals(logged)) { // brokers ask again and again
                 log.warn("no master elected: {}", answer.remark());
             }
             return;

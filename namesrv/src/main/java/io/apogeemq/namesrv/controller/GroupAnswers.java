@@ -3,11 +3,13 @@ package io.apogeemq.namesrv.controller;
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.remoting.protocol.controller.ElectMasterResponseBody;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
+import io.apogeemq.remoting.protocol.controller.StoreHistoryHeader;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.protocol.controller.SyncStateSet;
 import io.apogeemq.remoting.protocol.namesrv.BrokerMemberGroup;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -39,11 +41,33 @@ final class GroupAnswers {
                 List.copyOf(group.inSync()));
     }
 
+    static StoreHistoryHeader history(BrokerGroup group, long id, Heartbeats heartbeats) {
+        long generation =
+                group.members().containsKey(id) ? group.members().get(id).generation() : 0;
+        return heartbeats
+                .latest(group.name(), id)
+                .filter(it -> it.waitsForSyncStateSet())
+                .map(
+                        it ->
+                                new StoreHistoryHeader(
+                                        generation,
+                                        it.broker().epoch(),
+                                        it.broker().confirmOffset()))
+                .orElse(new StoreHistoryHeader(generation, 0, 0));
+    }
+
+    /** While the master runs, members that are merely eligible are not shown as in sync. */
     static SyncStateData.Group replicas(BrokerGroup group, Heartbeats heartbeats) {
+        Set<Long> eligible =
+                heartbeats
+                        .latest(group.name(), group.master())
+                        .filter(it -> heartbeats.isAlive(group.name(), group.master()))
+                        .map(it -> it.eligible())
+                        .orElse(Set.of());
         List<SyncStateData.Replica> inSync = new ArrayList<>();
         List<SyncStateData.Replica> others = new ArrayList<>();
         for (long id : group.members().keySet()) {
-            (group.inSync().contains(id) ? inSync : others)
+            (group.inSync().contains(id) && !eligible.contains(id) ? inSync : others)
                     .add(
                             new SyncStateData.Replica(
                                     group.name(),

@@ -19,6 +19,7 @@ import io.apogeemq.remoting.protocol.controller.ApplyBrokerIdRequestHeader;
 import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
 import io.apogeemq.remoting.protocol.controller.CleanBrokerDataRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatResponseHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.GetReplicaInfoRequestHeader;
@@ -26,6 +27,7 @@ import io.apogeemq.remoting.protocol.controller.MasterHeader;
 import io.apogeemq.remoting.protocol.controller.NextBrokerIdResponseHeader;
 import io.apogeemq.remoting.protocol.controller.RegisterToControllerRequestHeader;
 import io.apogeemq.remoting.protocol.controller.RegisterToControllerResponseHeader;
+import io.apogeemq.remoting.protocol.controller.StoreHistoryHeader;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.protocol.controller.SyncStateSet;
 import io.apogeemq.remoting.server.Reply;
@@ -81,7 +83,7 @@ final class GroupProcessor {
     void heartbeat(RemotingCommand request, Reply reply) {
         var header = ControllerHeartbeatRequestHeader.read(request.fields());
         String brokerName = header.broker().brokerName();
-        if (isMember(brokerName, header.broker().brokerId())) {
+        if (isMember(brokerName, header.broker().brokerId()) && !isReplaced(header)) {
             heartbeats.onHeartbeat(header, reply.connection());
         }
         if (!reply.isWanted()) {
@@ -90,15 +92,40 @@ final class GroupProcessor {
         read(
                 reply,
                 confirmed -> {
+                    if (isReplaced(header)) {
+                        throw new RequestRefused(
+                                ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED,
+                                "a broker at another address has registered with this id");
+                    }
                     boolean isElecting = elections.isRunning(brokerName);
                     // Read after that: an election may have ended since the state was confirmed.
                     Optional<BrokerGroup> group = raft.state().group(brokerName);
                     boolean isDecided = group.isPresent() && !isElecting;
                     succeed(
                             reply,
-                            isDecided ? GroupAnswers.master(group.get()) : MasterHeader.NONE,
+                            isDecided
+                                    ? new ControllerHeartbeatResponseHeader(
+                                            GroupAnswers.master(group.get()),
+                                            elections.canHandOver(group.get()))
+                                    : MasterHeader.NONE,
                             isDecided ? GroupAnswers.inSync(group.get()) : null);
                 });
+    }
+
+    /** Only for brokers of ours: RocketMQ's send heartbeats before they have registered. */
+    private boolean isReplaced(ControllerHeartbeatRequestHeader heartbeat) {
+        var broker = heartbeat.broker();
+        return heartbeat.waitsForSyncStateSet()
+                && otherAddress(broker.brokerName(), broker.brokerId(), broker.brokerAddr())
+                        .isPresent();
+    }
+
+    /** Where this id is registered, if not at this address. */
+    private Optional<String> otherAddress(String brokerName, long id, String address) {
+        return raft.state()
+                .group(brokerName)
+                .map(it -> it.address(id))
+                .filter(it -> !it.isEmpty() && !it.equals(address));
     }
 
     /** Others are not remembered, so that memory is bounded. */
@@ -161,15 +188,60 @@ final class GroupProcessor {
                                 null));
     }
 
+    /** GET_STORE_HISTORY (30040). */
+    void storeHistory(RemotingCommand request, Reply reply) {
+        var header = RegisterToControllerRequestHeader.read(request.fields());
+        read(
+                reply,
+                state -> {
+                    requireFreeId(header);
+                    succeed(
+                            reply,
+                            state.group(header.brokerName())
+                                    .map(
+                                            it ->
+                                                    GroupAnswers.history(
+                                                            it, header.brokerId(), heartbeats))
+                                    .orElse(StoreHistoryHeader.NONE),
+                            null);
+                });
+    }
+
+    /** A broker may move to another address, but not while it still runs at the old one. */
+    private void requireFreeId(RegisterToControllerRequestHeader asking) {
+        Optional<String> owner =
+                otherAddress(asking.brokerName(), asking.brokerId(), asking.brokerAddress())
+                        .filter(
+                                it ->
+                                        heartbeats.isAliveAt(
+                                                asking.brokerName(), asking.brokerId(), it));
+        if (owner.isPresent()) {
+            throw new RequestRefused(
+                    ResponseCode.CONTROLLER_BROKER_ID_INVALID,
+                    "id '"
+                            + asking.brokerId()
+                            + "' belongs to the running broker '"
+                            + owner.get()
+                            + "'. If this store is a copy of that one's, stop this broker, delete the"
+                            + " files brokerIdentity* in its store, and start it: it gets an id of its own");
+        }
+    }
+
     /** CONTROLLER_REGISTER_BROKER (1003). */
     void register(RemotingCommand request, Reply reply) {
         var header = RegisterToControllerRequestHeader.read(request.fields());
         String brokerName = header.brokerName();
         RegisterBroker registration =
-                new RegisterBroker(brokerName, header.brokerId(), address(header.brokerAddress()));
+                new RegisterBroker(
+                        brokerName,
+                        header.brokerId(),
+                        address(header.brokerAddress()),
+                        header.generation());
+        requireFreeId(header);
         // First, since the new process may send a heartbeat before the registration is committed.
         if (isMember(brokerName, header.brokerId())) {
-            heartbeats.onRegister(brokerName, header.brokerId(), reply.connection());
+            heartbeats.onRegister(
+                    brokerName, header.brokerId(), registration.address(), reply.connection());
         }
         answer(
                 reply,

@@ -16,6 +16,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * When each broker was last heard from, and what it said. Every controller keeps this, so that a new
@@ -37,6 +38,9 @@ final class Heartbeats {
     private final Clock clock;
     private final Map<Broker, Heard> brokers = new ConcurrentHashMap<>();
 
+    /** Outlives the process that sent it. */
+    private final Map<Broker, ControllerHeartbeatRequestHeader> latest = new ConcurrentHashMap<>();
+
     private record Broker(String name, long id) {}
 
     /**
@@ -46,6 +50,7 @@ final class Heartbeats {
      * @param report null until the process has sent a heartbeat
      */
     private record Heard(
+            String address,
             Connection connection,
             long atNanos,
             long limitNanos,
@@ -62,18 +67,26 @@ final class Heartbeats {
     }
 
     /** A broker process has started. What an earlier one said about its log does not count. */
-    void onRegister(String brokerName, long id, Connection connection) {
+    void onRegister(String brokerName, long id, String address, Connection connection) {
         brokers.put(
                 new Broker(brokerName, id),
-                new Heard(connection, clock.nanoTime(), DEFAULT_LIMIT.toNanos(), null, false));
+                new Heard(
+                        address,
+                        connection,
+                        clock.nanoTime(),
+                        DEFAULT_LIMIT.toNanos(),
+                        null,
+                        false));
     }
 
     /** Call for members only, so that memory is bounded by their number. */
     void onHeartbeat(ControllerHeartbeatRequestHeader heartbeat, Connection connection) {
         BrokerHeartbeatRequestHeader broker = heartbeat.broker();
+        latest.put(new Broker(broker.brokerName(), broker.brokerId()), heartbeat);
         brokers.put(
                 new Broker(broker.brokerName(), broker.brokerId()),
                 new Heard(
+                        broker.brokerAddr(),
                         connection,
                         clock.nanoTime(),
                         limitNanos(broker.heartbeatTimeoutMillis()),
@@ -82,9 +95,22 @@ final class Heartbeats {
                                 broker.epoch(),
                                 broker.maxOffset(),
                                 broker.electionPriority(),
-                                LiveMember.Condition.valueOf(heartbeat.condition().name()),
+                                condition(heartbeat),
                                 heartbeat.waitsForSyncStateSet()),
                         false));
+    }
+
+    private static LiveMember.Condition condition(ControllerHeartbeatRequestHeader heartbeat) {
+        return switch (heartbeat.condition()) {
+            case READY -> LiveMember.Condition.READY;
+            case RECOVERING, OUTDATED -> LiveMember.Condition.RECOVERING;
+            case LEAVING -> LiveMember.Condition.LEAVING;
+        };
+    }
+
+    /** The last heartbeat with this id, however old. */
+    Optional<ControllerHeartbeatRequestHeader> latest(String brokerName, long id) {
+        return Optional.ofNullable(latest.get(new Broker(brokerName, id)));
     }
 
     private static long limitNanos(long millis) {
@@ -99,6 +125,14 @@ final class Heartbeats {
     boolean isAlive(String brokerName, long id) {
         Heard heard = brokers.get(new Broker(brokerName, id));
         return heard != null && heard.isConnected(clock.nanoTime());
+    }
+
+    /** The same, if it was heard from at this address. */
+    boolean isAliveAt(String brokerName, long id, String address) {
+        Heard heard = brokers.get(new Broker(brokerName, id));
+        return heard != null
+                && heard.isConnected(clock.nanoTime())
+                && heard.address().equals(address);
     }
 
     /** Whether a process has registered, but not told about its log yet. */
@@ -181,7 +215,7 @@ final class Heartbeats {
         if (before != null && before.connection().isOpen() || !hasEnded.getAsBoolean()) {
             return false;
         }
-        Heard ended = new Heard(null, clock.nanoTime(), 0, null, true);
+        Heard ended = new Heard("", null, clock.nanoTime(), 0, null, true);
         return before == null
                 ? brokers.putIfAbsent(broker, ended) == null
                 : brokers.replace(broker, before, ended);
@@ -189,11 +223,12 @@ final class Heartbeats {
 
     /** Forgets brokers that are no members any more. */
     void retain(ControllerState state) {
-        brokers.keySet()
-                .removeIf(
-                        broker ->
-                                state.group(broker.name())
-                                        .filter(it -> it.members().containsKey(broker.id()))
-                                        .isEmpty());
+        Predicate<Broker> isRemoved =
+                broker ->
+                        state.group(broker.name())
+                                .filter(it -> it.members().containsKey(broker.id()))
+                                .isEmpty();
+        brokers.keySet().removeIf(isRemoved);
+        latest.keySet().removeIf(isRemoved);
     }
 }

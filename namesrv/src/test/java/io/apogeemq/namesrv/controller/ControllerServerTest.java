@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -74,6 +75,26 @@ class ControllerServerTest {
         one.heartbeat(0, 0, LONG);
 
         assertEquals(ResponseCode.SUCCESS, elected.join().code());
+    }
+
+    @Test
+    void anIdMovesToAnotherAddressOnlyWhenItsBrokerIsSilent() {
+        startTwoInSync(1, false);
+        FakeBroker one = brokers.get(0);
+        FakeBroker two = brokers.get(1);
+        var ofCopy =
+                new RegisterToControllerRequestHeader(FakeBroker.CLUSTER, "a", 2, one.address());
+        Callable<Response> registerCopy =
+                () -> one.send(RequestCode.CONTROLLER_REGISTER_BROKER, ofCopy, new byte[0]);
+        String refusal =
+                one.send(RequestCode.CONTROLLER_REGISTER_BROKER, ofCopy, new byte[0]).remark();
+        assertTrue(refusal.contains("belongs to the running broker '" + two.address()), refusal);
+
+        two.heartbeat(1, 0, Duration.ofMillis(100));
+        await().atMost(LONG).until(registerCopy, it -> it.code() == ResponseCode.SUCCESS);
+
+        assertEquals(MasterHeader.NO_VALUE, two.heartbeat(1, 0, LONG).masterBrokerId());
+        assertEquals(ResponseCode.CONTROLLER_BROKER_ID_INVALID, two.register().code());
     }
 
     @Test

@@ -122,7 +122,7 @@ class HeartbeatsTest {
     void whatAnEarlierProcessSaidAboutItsLogDoesNotCount() {
         heartbeat(2, two);
 
-        heartbeats.onRegister("a", 2, two);
+        heartbeats.onRegister("a", 2, "h:2", two);
 
         assertTrue(heartbeats.isFirstAwaited("a", 2));
         assertEquals(List.of(1L), forElection(leadingSince));

@@ -554,6 +554,9 @@ public final class RequestCode {
     /** Admin tool to master: end and checksum of the last record before an offset. */
     public static final int MARK_BACKUP_LOG = 30_033;
 
+    /** Broker to controller, before it registers: how far the store with its id had come. */
+    public static final int GET_STORE_HISTORY = 30_040;
+
     private static final Map<Integer, String> NAMES = CodeNames.of(RequestCode.class);
 
     private RequestCode() {}

@@ -49,6 +49,11 @@ public record RetentionConfig(
         check("reserveBytes", reserveBytes, reserveBytes >= 0);
     }
 
+    /** Disk usage above which unexpired files are deleted or messages are refused. */
+    double limitRatio() {
+        return isForced ? Math.min(forceRatio, refuseRatio) : refuseRatio;
+    }
+
     private static boolean isRatio(double value) {
         return value >= 0 && value <= 1;
     }

@@ -97,16 +97,31 @@ public final class RetentionPlan {
     }
 
     /**
-     * The files that a replica deletes: those that its master has deleted.
+     * The files that a replica deletes: those that its master has deleted, once they have expired or
+     * it needs the space. The master may have had a full disk.
      *
      * @param files oldest first, without the newest
+     * @param isRefusing whether the store is out of space, which a small disk can be below any ratio
      */
     public static List<Removal> ofReplica(
-            List<LogFile> files, long notNeededBelow, long masterLogStart) {
-        return files.stream()
-                .takeWhile(file -> file.endOffset() <= Math.min(notNeededBelow, masterLogStart))
-                .map(file -> new Removal(file, Why.DELETED_BY_MASTER))
-                .toList();
+            List<LogFile> files,
+            Situation situation,
+            RetentionConfig config,
+            long masterLogStart,
+            boolean isRefusing) {
+        List<Removal> removals = new ArrayList<>();
+        Situation now = situation;
+        for (LogFile file : files) {
+            boolean needsSpace =
+                    now.fullest() > config.limitRatio() || isRefusing && removals.isEmpty();
+            if (file.endOffset() > Math.min(now.notNeededBelow(), masterLogStart)
+                    || !needsSpace && !isExpired(file, now, config)) {
+                break;
+            }
+            removals.add(new Removal(file, Why.DELETED_BY_MASTER));
+            now = without(file, now);
+        }
+        return removals;
     }
 
     private static Optional<Why> reason(LogFile file, Situation now, RetentionConfig config) {

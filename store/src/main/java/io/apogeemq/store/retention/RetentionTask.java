@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +69,8 @@ public final class RetentionTask implements AutoCloseable {
 
     private volatile long masterLogStart = LEADS;
     private volatile LongSupplier replicasFrom = () -> Long.MAX_VALUE;
+    private volatile BooleanSupplier keepsUnexpired = () -> false;
+    private volatile DiskRoom room = DiskRoom.TIGHT; // written by: retention
     private volatile long lookAtLogEnd = Long.MAX_VALUE; // written by: retention
     private volatile RetentionConfig config;
     private final AtomicInteger requestedFiles = new AtomicInteger();
@@ -150,8 +153,8 @@ public final class RetentionTask implements AutoCloseable {
     }
 
     /**
-     * Deletes only whole files below the start of the master's log from now on, whatever their age
-     * and the disk usage.
+     * Deletes only whole files below the start of the master's log from now on: when they have
+     * expired, or when the disk is short of space.
      */
     public void followMaster(long logStart) {
         masterLogStart = logStart;
@@ -171,6 +174,20 @@ public final class RetentionTask implements AutoCloseable {
      */
     public void keepForReplicas(LongSupplier oldestNeeded) {
         replicasFrom = oldestNeeded;
+    }
+
+    /**
+     * Deletes no unexpired file while a condition holds, however full the disk is.
+     *
+     * @param condition asked by the retention thread
+     */
+    public void keepUnexpiredWhile(BooleanSupplier condition) {
+        keepsUnexpired = condition;
+    }
+
+    /** The result of the last check; does not wait for the disk. */
+    public DiskRoom room() {
+        return room;
     }
 
     /** The log has grown. A burst must not fill a small disk between two checks. Hot. */
@@ -285,12 +302,31 @@ public final class RetentionTask implements AutoCloseable {
                         requestedFiles.get() > 0);
         List<RetentionPlan.LogFile> oldest = oldestFiles(now, situation.notNeededBelow());
         long followed = masterLogStart;
-        return notHeld(
+        List<RetentionPlan.Removal> due =
                 followed == LEADS
                         ? RetentionPlan.of(oldest, situation, now)
-                        : RetentionPlan.ofReplica(oldest, situation.notNeededBelow(), followed),
-                situation.fullest() > now.cleanRatio(),
-                logDisk);
+                        : RetentionPlan.ofReplica(
+                                oldest,
+                                situation,
+                                now,
+                                followed,
+                                guard.isRefusing() && promised == 0);
+        List<RetentionPlan.Removal> harmless =
+                due.stream()
+                        .takeWhile(it -> it.why() != RetentionPlan.Why.DISK_NEARLY_FULL)
+                        .toList();
+        List<RetentionPlan.Removal> free =
+                notHeld(
+                        keepsUnexpired.getAsBoolean() ? harmless : due,
+                        situation.fullest() > now.cleanRatio(),
+                        logDisk);
+        room =
+                DiskRoom.of(
+                        situation.fullest(),
+                        guard.isRefusing(),
+                        !harmless.isEmpty() && !free.isEmpty(),
+                        now);
+        return free;
     }
 
     /** The part of a plan that no waiting message holds; if that is none, tells the holders. */

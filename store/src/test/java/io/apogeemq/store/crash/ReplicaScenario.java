@@ -13,6 +13,7 @@ import io.apogeemq.store.recovery.ClosedStore;
 import io.apogeemq.store.replica.NextOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -323,11 +324,20 @@ final class ReplicaScenario {
     /** A topic deletion is forgotten with the last record that it concerns. */
     private void deletesWhatItsMasterHasDeleted() {
         long begin = master.store().offsets().min();
+        // With room on its disk it deletes only what has expired by its own setting.
+        replica.store()
+                .retention()
+                .change(
+                        CrashScenario.retention(
+                                Duration.ZERO,
+                                replicaConfig.retention().mostFilesPerRound(),
+                                replicaConfig.retention().reserveBytes()));
         for (int i = 0; i < 100; i++) {
             replica.store().retention().followMaster(begin);
             replica.loops().takeTurns(random);
             clock.advanceMillis(100);
         }
+        replica.store().retention().change(replicaConfig.retention());
         long own = replica.store().offsets().min();
         Broken.unless(
                 own == begin, "the log begins at " + own + ", that of the master at " + begin);

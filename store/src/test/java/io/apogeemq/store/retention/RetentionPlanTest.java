@@ -163,12 +163,43 @@ class RetentionPlanTest {
 
     @Test
     void aReplicaDeletesWhatItsMasterHasDeleted() {
+        List<LogFile> files = files(80, 80, 80);
+
+        assertEquals(List.of(Why.DELETED_BY_MASTER), ofReplica(files, 10, ALL, 199));
+        assertEquals(List.of(), ofReplica(files, 99, 99, 199));
+        assertEquals(List.of(), ofReplica(files, 99, ALL, 0));
+    }
+
+    @Test
+    void aReplicaKeepsUnexpiredFilesUntilItNeedsTheSpace() {
         List<LogFile> files = files(1, 1, 1);
 
+        assertEquals(0, ofReplica(files, 84, ALL, 300).size());
+        assertEquals(1, ofReplica(files, 86, ALL, 300).size());
+        assertEquals(2, ofReplica(files, 99, ALL, 300).size());
         assertEquals(
-                List.of(Why.DELETED_BY_MASTER),
-                reasons(RetentionPlan.ofReplica(files, Long.MAX_VALUE, 199)));
-        assertEquals(List.of(), RetentionPlan.ofReplica(files, 99, 199));
-        assertEquals(List.of(), RetentionPlan.ofReplica(files, Long.MAX_VALUE, 0));
+                1,
+                RetentionPlan.ofReplica(files, at(12, 60, ALL, false), CONFIG, 300, true).size());
+    }
+
+    private static List<Why> ofReplica(
+            List<LogFile> files, int usedPercent, long notNeededBelow, long masterLogStart) {
+        return reasons(
+                RetentionPlan.ofReplica(
+                        files,
+                        at(12, usedPercent, notNeededBelow, false),
+                        CONFIG,
+                        masterLogStart,
+                        false));
+    }
+
+    @Test
+    void aDiskIsShortOnlyIfExpiredFilesCannotHelp() {
+        assertEquals(DiskRoom.AMPLE, DiskRoom.of(0.79, false, false, CONFIG));
+        assertEquals(DiskRoom.TIGHT, DiskRoom.of(0.84, false, false, CONFIG));
+        assertEquals(DiskRoom.SHORT, DiskRoom.of(0.86, false, false, CONFIG));
+        assertEquals(DiskRoom.TIGHT, DiskRoom.of(0.86, false, true, CONFIG));
+        assertEquals(DiskRoom.TIGHT, DiskRoom.of(0.86, false, false, config(false)));
+        assertEquals(DiskRoom.SHORT, DiskRoom.of(0.5, true, false, CONFIG));
     }
 }

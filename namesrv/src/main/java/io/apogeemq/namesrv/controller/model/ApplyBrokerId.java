@@ -66,7 +66,7 @@ public record ApplyBrokerId(String cluster, String brokerName, long id, String c
                             + MAX_MEMBERS
                             + " brokers each; remove old ones with cleanBrokerMetadata");
         }
-        return Decision.granted(state, group.withMember(id, new Member(checkCode, "")));
+        return Decision.granted(state, group.withMember(id, new Member(checkCode, "", 0)));
     }
 
     private static Decision refused(

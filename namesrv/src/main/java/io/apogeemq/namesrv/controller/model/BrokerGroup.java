@@ -175,7 +175,9 @@ public record BrokerGroup(
 
     private static Member member(JsonValue in) {
         return new Member(
-                in.asObject().requireString("checkCode"), in.asObject().requireString("address"));
+                in.asObject().requireString("checkCode"),
+                in.asObject().requireString("address"),
+                in.asObject().longOr("generation", 0));
     }
 
     @Override
@@ -195,6 +197,7 @@ public record BrokerGroup(
                     .beginObject()
                     .member("address", entry.getValue().address())
                     .member("checkCode", entry.getValue().checkCode())
+                    .member("generation", entry.getValue().generation())
                     .endObject();
         }
         out.endObject().member("name", name).member("nextId", nextId).endObject();

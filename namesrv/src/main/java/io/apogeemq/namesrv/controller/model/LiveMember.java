@@ -36,6 +36,10 @@ public record LiveMember(
         requireNonNull(condition, "condition");
     }
 
+    public LiveMember with(Condition other) {
+        return new LiveMember(id, epoch, maxOffset, priority, other, waitsForInSyncSet);
+    }
+
     static LiveMember read(JsonObject in) {
         return new LiveMember(
                 in.requireLong("id"),

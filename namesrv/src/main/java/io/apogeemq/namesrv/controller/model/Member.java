@@ -7,14 +7,15 @@ import static java.util.Objects.requireNonNull;
  *
  * @param checkCode text by which the broker proves that the id is its own, when it applies again
  * @param address {@code host:port}; empty until it has registered
+ * @param generation the highest that its store has registered with; 0 if it keeps none
  */
-public record Member(String checkCode, String address) {
+public record Member(String checkCode, String address, long generation) {
     public Member {
         requireNonNull(checkCode, "checkCode");
         requireNonNull(address, "address");
     }
 
-    Member at(String newAddress) {
-        return new Member(checkCode, newAddress);
+    Member registered(String newAddress, long newGeneration) {
+        return new Member(checkCode, newAddress, Math.max(generation, newGeneration));
     }
 }

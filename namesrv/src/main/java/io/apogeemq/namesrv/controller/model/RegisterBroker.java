@@ -11,12 +11,18 @@ import java.util.Optional;
  * A broker process with an id has started and tells its address. If it was the master it is not any
  * more: another member may have more of the log by now, so there has to be an election.
  */
-public record RegisterBroker(String brokerName, long id, String address) implements Command {
+public record RegisterBroker(String brokerName, long id, String address, long generation)
+        implements Command {
     static final String TYPE = "registerBroker";
 
     public RegisterBroker {
         requireNonNull(brokerName, "brokerName");
         requireNonNull(address, "address");
+    }
+
+    /** Of a broker whose store keeps no generation. */
+    public RegisterBroker(String brokerName, long id, String address) {
+        this(brokerName, id, address, 0);
     }
 
     @Override
@@ -34,13 +40,16 @@ public record RegisterBroker(String brokerName, long id, String address) impleme
                             + id
                             + "; delete the broker's identity file to let it apply for a new id");
         }
-        BrokerGroup group = known.get().withMember(id, member.at(address));
+        BrokerGroup group = known.get().withMember(id, member.registered(address, generation));
         return Decision.granted(state, group.master() == id ? group.withoutMaster() : group);
     }
 
     static RegisterBroker read(JsonObject in) {
         return new RegisterBroker(
-                in.requireString("brokerName"), in.requireLong("id"), in.requireString("address"));
+                in.requireString("brokerName"),
+                in.requireLong("id"),
+                in.requireString("address"),
+                in.longOr("generation", 0));
     }
 
     @Override
@@ -48,6 +57,7 @@ public record RegisterBroker(String brokerName, long id, String address) impleme
         out.beginObject()
                 .member("address", address)
                 .member("brokerName", brokerName)
+                .member("generation", generation)
                 .member("id", id)
                 .member("type", TYPE)
                 .endObject();

@@ -5,6 +5,10 @@ import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Header of BROKER_HEARTBEAT (904) to a controller. RocketMQ's brokers send it one-way and without the
@@ -13,10 +17,19 @@ import java.util.Objects;
  *
  * @param condition whether the broker can lead
  * @param waitsForSyncStateSet as master, the broker acknowledges only what every in-sync member has
+ * @param room on its disks
+ * @param eligible of a master: ids of members that do not follow it, but stay electable
  */
 public record ControllerHeartbeatRequestHeader(
-        BrokerHeartbeatRequestHeader broker, Condition condition, boolean waitsForSyncStateSet)
+        BrokerHeartbeatRequestHeader broker,
+        Condition condition,
+        boolean waitsForSyncStateSet,
+        Room room,
+        Set<Long> eligible)
         implements CommandHeader {
+
+    private static final Pattern ID = Pattern.compile("[0-9]{1,18}");
+    private static final int MAX_IDS = 16; // members of a group
 
     /** Whether a broker can lead its group. */
     public enum Condition {
@@ -24,19 +37,57 @@ public record ControllerHeartbeatRequestHeader(
         /** The end of its log was lost in a power cut and is fetched from the others. */
         RECOVERING,
         /** It stops, or its disk has failed: another broker should lead. */
-        LEAVING
+        LEAVING,
+        /** Its store is an older copy of the one that had its id, and has not caught up. */
+        OUTDATED
+    }
+
+    /** Whether a broker has the disk space to lead. */
+    public enum Room {
+        AMPLE,
+        /** Near the limit, or not known. */
+        TIGHT,
+        /** As master it would delete unexpired files or refuse messages. */
+        SHORT
     }
 
     public ControllerHeartbeatRequestHeader {
         Objects.requireNonNull(broker, "broker");
         Objects.requireNonNull(condition, "condition");
+        Objects.requireNonNull(room, "room");
+        eligible = Set.copyOf(eligible);
+    }
+
+    /** Of a broker that tells nothing about disks and eligible members. */
+    public ControllerHeartbeatRequestHeader(
+            BrokerHeartbeatRequestHeader broker,
+            Condition condition,
+            boolean waitsForSyncStateSet) {
+        this(broker, condition, waitsForSyncStateSet, Room.TIGHT, Set.of());
     }
 
     public static ControllerHeartbeatRequestHeader read(HeaderFields in) {
         return new ControllerHeartbeatRequestHeader(
                 BrokerHeartbeatRequestHeader.read(in),
                 condition(in.stringOr("condition", "")),
-                in.booleanOr("waitsForSyncStateSet", false));
+                in.booleanOr("waitsForSyncStateSet", false),
+                room(in.stringOr("room", "")),
+                ids(in.stringOr("eligible", "")));
+    }
+
+    private static Room room(String name) {
+        return Stream.of(Room.values())
+                .filter(it -> it.name().equals(name))
+                .findAny()
+                .orElse(Room.TIGHT);
+    }
+
+    private static Set<Long> ids(String separated) {
+        return ID.matcher(separated)
+                .results()
+                .limit(MAX_IDS)
+                .map(it -> Long.valueOf(it.group()))
+                .collect(Collectors.toSet());
     }
 
     /** A condition that only newer brokers know is no reason to let them lead. */
@@ -57,5 +108,14 @@ public record ControllerHeartbeatRequestHeader(
         broker.write(out);
         out.put("condition", condition == Condition.READY ? null : condition.name());
         out.put("waitsForSyncStateSet", waitsForSyncStateSet);
+        out.put("room", room == Room.TIGHT ? null : room.name());
+        if (!eligible.isEmpty()) {
+            out.put(
+                    "eligible",
+                    eligible.stream()
+                            .sorted()
+                            .map(String::valueOf)
+                            .collect(Collectors.joining(";")));
+        }
     }
 }

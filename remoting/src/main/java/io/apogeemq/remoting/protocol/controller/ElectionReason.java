@@ -8,7 +8,7 @@ public enum ElectionReason {
     FIRST("it is the first master", true),
     MASTER_FAILED("the last master ended or was silent", true),
     MASTER_RESTARTED("the last master was started again or removed", true),
-    MASTER_LEFT("the store of the last master failed or hung", true),
+    MASTER_LEFT("the store of the last master failed, hung or ran short of space", true),
     OPERATOR("an operator chose it", true),
     FORCED("an operator chose it, though it may lack messages", false),
     UNCLEAN("no member of the in-sync set could lead; it may lack messages", false),

@@ -9,9 +9,11 @@ import java.util.Objects;
  * Header of CONTROLLER_REGISTER_BROKER (1003): a broker process has started.
  *
  * <p>Source: wire spec, requests-ha-controller, section 4.
+ *
+ * @param generation of its store, which grows with each registration; 0 if the broker keeps none
  */
 public record RegisterToControllerRequestHeader(
-        String clusterName, String brokerName, long brokerId, String brokerAddress)
+        String clusterName, String brokerName, long brokerId, String brokerAddress, long generation)
         implements CommandHeader {
 
     public RegisterToControllerRequestHeader {
@@ -20,12 +22,19 @@ public record RegisterToControllerRequestHeader(
         Objects.requireNonNull(brokerAddress, "brokerAddress");
     }
 
+    /** As RocketMQ's brokers send it. */
+    public RegisterToControllerRequestHeader(
+            String clusterName, String brokerName, long brokerId, String brokerAddress) {
+        this(clusterName, brokerName, brokerId, brokerAddress, 0);
+    }
+
     public static RegisterToControllerRequestHeader read(HeaderFields in) {
         return new RegisterToControllerRequestHeader(
                 in.requireString("clusterName"),
                 in.requireString("brokerName"),
                 in.requireLong("brokerId"),
-                in.requireString("brokerAddress"));
+                in.requireString("brokerAddress"),
+                in.longOr("generation", 0));
     }
 
     @Override
@@ -34,5 +43,8 @@ public record RegisterToControllerRequestHeader(
         out.put("brokerName", brokerName);
         out.put("brokerId", brokerId);
         out.put("brokerAddress", brokerAddress);
+        if (generation != 0) {
+            out.put("generation", generation);
+        }
     }
 }

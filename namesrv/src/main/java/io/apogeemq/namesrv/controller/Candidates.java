@@ -1,0 +1,125 @@
+package io.apogeemq.namesrv.controller;
+
+import io.apogeemq.namesrv.controller.model.Answer;
+import io.apogeemq.namesrv.controller.model.BrokerGroup;
+import io.apogeemq.namesrv.controller.model.ElectMaster;
+import io.apogeemq.namesrv.controller.model.LiveMember;
+import io.apogeemq.namesrv.controller.model.LiveMember.Condition;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Room;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The live members of a group at one moment, and the election that follows from the state of their
+ * stores. An outdated store leads only if an operator names it. A member that is short of disk space
+ * leaves the lead to one with room.
+ *
+ * <p>The command expresses that with the model's three conditions, so that controllers of different
+ * releases decide it alike: LEAVING is never elected, RECOVERING only if nobody is READY.
+ *
+ * <p>Threads: immutable.
+ */
+final class Candidates {
+    private final BrokerGroup group;
+    private final List<LiveMember> live;
+    private final Map<Long, Room> rooms = new HashMap<>();
+    private final SortedSet<Long> outdated = new TreeSet<>();
+
+    Candidates(BrokerGroup group, Heartbeats heartbeats, long leadingSinceNanos) {
+        this.group = group;
+        this.live = heartbeats.forElection(group, leadingSinceNanos);
+        live.forEach(member -> heartbeats.latest(group.name(), member.id()).ifPresent(this::note));
+    }
+
+    private void note(ControllerHeartbeatRequestHeader heartbeat) {
+        long id = heartbeat.broker().brokerId();
+        rooms.put(id, heartbeat.room());
+        // An operator has just named such a master.
+        if (heartbeat.condition() == ControllerHeartbeatRequestHeader.Condition.OUTDATED
+                && id != group.master()) {
+            outdated.add(id);
+        }
+    }
+
+    /** Whether a member other than this one could lead, and has room. */
+    boolean canTakeOverFrom(long id) {
+        return live.stream()
+                .anyMatch(
+                        it ->
+                                it.id() != id
+                                        && isInSync(it, Condition.READY)
+                                        && rooms.get(it.id()) == Room.AMPLE);
+    }
+
+    /** Whether this member would be replaced as master for lack of disk space. */
+    boolean mustHandOver(long id) {
+        return rooms.get(id) == Room.SHORT && canTakeOverFrom(id);
+    }
+
+    /** The election of the best member. */
+    ElectMaster best(boolean allowsUnclean) {
+        return new ElectMaster(
+                group.name(),
+                BrokerGroup.NO_BROKER,
+                allowsUnclean && !mustHandOver(group.master()), // the set may shrink meanwhile
+                live.stream().map(it -> it.with(condition(it))).toList(),
+                new TreeSet<>());
+    }
+
+    /** An operator's election. Outdated members have nothing to protect, so they need not stop. */
+    ElectMaster named(long wanted, boolean allowsUnclean, SortedSet<Long> stopped) {
+        SortedSet<Long> harmless = new TreeSet<>(stopped);
+        harmless.addAll(outdated);
+        return new ElectMaster(group.name(), wanted, allowsUnclean, live, harmless);
+    }
+
+    private Condition condition(LiveMember member) {
+        long id = member.id();
+        if (outdated.contains(id)) {
+            return isOutranked(member) ? Condition.RECOVERING : Condition.LEAVING;
+        }
+        if (id == group.master()) {
+            return mustHandOver(id) ? Condition.LEAVING : member.condition();
+        }
+        boolean yields =
+                mustHandOver(id) || mustHandOver(group.master()) && rooms.get(id) != Room.AMPLE;
+        return yields && member.condition() == Condition.READY
+                ? Condition.RECOVERING
+                : member.condition();
+    }
+
+    /** Then it can't win, and need not block the election of the longest log after a power cut. */
+    private boolean isOutranked(LiveMember member) {
+        return live.stream()
+                .filter(it -> isInSync(it, Condition.RECOVERING) && !outdated.contains(it.id()))
+                .anyMatch(
+                        it ->
+                                it.epoch() > member.epoch()
+                                        || it.epoch() == member.epoch()
+                                                && it.maxOffset() > member.maxOffset());
+    }
+
+    private boolean isInSync(LiveMember member, Condition condition) {
+        return group.inSync().contains(member.id()) && member.condition() == condition;
+    }
+
+    /** Adds what the model does not know to the reason of a failed election. */
+    Answer explain(Answer answer) {
+        if (answer.code() != ResponseCode.CONTROLLER_ELECT_MASTER_FAILED || outdated.isEmpty()) {
+            return answer;
+        }
+        return new Answer(
+                answer.code(),
+                answer.remark()
+                        + ". The stores of "
+                        + outdated
+                        + " are older than those that had these ids, as after a restore;"
+                        + " electMaster with one of them gives up the newer messages",
+                answer.group());
+    }
+}

@@ -1,0 +1,123 @@
+package io.apogeemq.namesrv.controller;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.apogeemq.common.concurrent.ManualClock;
+import io.apogeemq.namesrv.FakeConnection;
+import io.apogeemq.namesrv.controller.model.BrokerGroup;
+import io.apogeemq.namesrv.controller.model.Command;
+import io.apogeemq.namesrv.controller.model.ControllerState;
+import io.apogeemq.namesrv.controller.model.RegisterBroker;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Room;
+import io.apogeemq.remoting.protocol.controller.ElectionReason;
+import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** Members 1, the master, 2 and 3, all in sync, from a snapshot without generations. */
+class CandidatesTest {
+    private static final String SNAPSHOT =
+"""
+{"groups":[{"cluster":"c","epoch":1,"inSync":[1,2,3],"inSyncEpoch":2,"master":1,"name":"a","nextId":4,"members":{
+1:{"address":"h:1","checkCode":"x"},2:{"address":"h:2","checkCode":"y"},3:{"address":"h:3","checkCode":"z"}}}]}
+""";
+
+    private final ManualClock clock = new ManualClock();
+    private final Heartbeats heartbeats = new Heartbeats(clock);
+    private ControllerState state =
+            ControllerState.read(WireJson.file(SNAPSHOT.getBytes(StandardCharsets.UTF_8)));
+
+    @Test
+    void aMasterShortOfSpaceHandsOverOnlyToAMemberWithAmpleRoom() {
+        report(1, 9, Condition.READY, Room.SHORT);
+        report(2, 9, Condition.READY, Room.TIGHT);
+        report(3, 8, Condition.RECOVERING, Room.AMPLE);
+        assertEquals(1, elect());
+
+        report(3, 8, Condition.READY, Room.AMPLE);
+        assertEquals(3, elect());
+        assertEquals(Set.of(2L, 3L), group().inSync());
+        assertEquals(ElectionReason.MASTER_LEFT, group().reason());
+    }
+
+    @Test
+    void aMemberShortOfSpaceIsTheLastChoice() {
+        restart(1);
+        report(2, 9, Condition.READY, Room.SHORT);
+        report(3, 8, Condition.READY, Room.AMPLE);
+        assertEquals(3, elect());
+
+        restart(3);
+        assertEquals(2, elect());
+    }
+
+    @Test
+    void aRestoredGroupWaitsForAnOperatorWhoNeedNotStopIt() {
+        restart(1);
+        for (long id = 1; id <= 3; id++) {
+            report(id, id, Condition.OUTDATED, Room.AMPLE);
+        }
+        assertEquals(BrokerGroup.NO_BROKER, elect());
+
+        apply(candidates().named(2, false, new TreeSet<>()));
+        assertEquals(2, elect());
+        assertEquals(ElectionReason.FORCED, group().reason());
+    }
+
+    @Test
+    void anOutdatedMemberNeverWinsByTheLongestLog() {
+        restart(1);
+        report(1, 5, Condition.OUTDATED, Room.AMPLE);
+        report(2, 5, Condition.RECOVERING, Room.AMPLE);
+        report(3, 4, Condition.RECOVERING, Room.AMPLE);
+        assertEquals(BrokerGroup.NO_BROKER, elect());
+
+        report(3, 6, Condition.RECOVERING, Room.AMPLE);
+        assertEquals(3, elect());
+    }
+
+    @Test
+    void aGenerationOutlastsSnapshotsAndBrokersThatKeepNone() {
+        apply(new RegisterBroker("a", 2, "h:2", 7));
+        restart(2);
+
+        state = ControllerState.read(WireJson.file(state.toJson()));
+
+        assertEquals(7, GroupAnswers.history(group(), 2, heartbeats).generation());
+    }
+
+    private void report(long id, long logEnd, Condition condition, Room room) {
+        var broker =
+                new BrokerHeartbeatRequestHeader("c", "h:" + id, "a", id, 1, logEnd, 0, 1500, 0);
+        heartbeats.onHeartbeat(
+                new ControllerHeartbeatRequestHeader(broker, condition, true, room, Set.of()),
+                new FakeConnection());
+    }
+
+    private void restart(long id) {
+        heartbeats.onRegister("a", id, "h:" + id, new FakeConnection());
+        apply(new RegisterBroker("a", id, "h:" + id));
+    }
+
+    private long elect() {
+        apply(candidates().best(true));
+        return group().master();
+    }
+
+    private void apply(Command command) {
+        state = state.apply(Command.read(WireJson.object(command.toJson()))).state();
+    }
+
+    private Candidates candidates() {
+        return new Candidates(group(), heartbeats, clock.nanoTime());
+    }
+
+    private BrokerGroup group() {
+        return state.group("a").orElseThrow();
+    }
+}
