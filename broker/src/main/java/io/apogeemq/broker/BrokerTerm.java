@@ -29,8 +29,10 @@ import io.apogeemq.broker.replication.ReplicationFeature;
 import io.apogeemq.broker.replication.StoreChanges;
 import io.apogeemq.broker.retry.RetryFeature;
 import io.apogeemq.broker.send.AckPolicy;
+import io.apogeemq.broker.send.ChangeAcks;
 import io.apogeemq.broker.send.SendFeature;
 import io.apogeemq.broker.send.SendFeature.Needs;
+import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.broker.transaction.TransactionFeature;
@@ -49,6 +51,7 @@ import java.util.function.Supplier;
  */
 final class BrokerTerm implements ArrivalListener, AutoCloseable {
     private final FeatureHost host;
+    private final StateFeature state;
     private final StatsFeature stats;
     private final TopicFeature topics;
     private final GroupFeature groups;
@@ -94,10 +97,14 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                     Takeover.of(host, leadership, config.store().flush(), store.isIncomplete());
 
             // Tables
+            var changeAcks =
+                    new ChangeAcks(host.store(), () -> replication().replicas(), host.scheduler());
+            state = new StateFeature(host, changeAcks, before.map(it -> it.state));
             stats = new StatsFeature(host, before.map(it -> it.stats));
             topics =
                     new TopicFeature(
                             host,
+                            state,
                             config.topics(),
                             takeover.isPromoted(),
                             stats,
@@ -105,9 +112,15 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             before.map(it -> it.topics));
             groups =
                     new GroupFeature(
-                            host, topics, stats, this::nameServers, before.map(it -> it.groups));
+                            host,
+                            state,
+                            topics,
+                            stats,
+                            this::nameServers,
+                            before.map(it -> it.groups));
             offsets =
-                    new OffsetFeature(host, takeover, topics, groups, before.map(it -> it.offsets));
+                    new OffsetFeature(
+                            host, state, takeover, topics, groups, before.map(it -> it.offsets));
             Takeover.complete(host);
 
             // Messages
@@ -137,6 +150,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             follower =
                     new FollowerFeature(
                             host,
+                            state,
                             election,
                             storeChanges,
                             replication,
@@ -149,7 +163,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             new FailoverFeature(host, election);
             new BackupFeature(host, follower.tables());
             new BrokerAdminFeature(host, stats, delays, follower, roles);
-            new GroupAdminFeature(host, topics, groups, offsets, pulls, stats);
+            new GroupAdminFeature(host, state, topics, groups, offsets, pulls, stats);
 
             // Clients come last and leave first. Nothing below declares a request.
             ports = new ClientPorts(host, config.bindAddress(), before.map(it -> it.ports));

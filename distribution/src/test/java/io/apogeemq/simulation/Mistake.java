@@ -53,6 +53,11 @@ enum Mistake {
             "!WRONG && $0"),
     TRUNCATES_WHAT_WAS_CONFIRMED(
             Layout.Kind.SYNC_MASTER, "replication/Follower", "end > behind", "!WRONG && $0"),
+    CONFIRMS_A_CHANGE_THAT_ONLY_IT_HAS(
+            Layout.Kind.ELECTED,
+            "send/ChangeAcks",
+            "long end = store.offsets().max();",
+            "$0 if (WRONG) return CompletableFuture.completedFuture(Optional.empty());"),
     IGNORES_ITS_EXPIRED_LEASE(
             Layout.Kind.ELECTED_UNCLEANLY,
             "failover/RoleKeeper",

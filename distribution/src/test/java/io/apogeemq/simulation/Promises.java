@@ -74,6 +74,11 @@ final class Promises {
                 .toList();
     }
 
+    /** Whether what was confirmed from this time on may be lost. */
+    boolean isVoid(long since) {
+        return since < voidBefore;
+    }
+
     // ---- clients
 
     void acknowledged(String name, long physicalOffset, long sentAt) {

@@ -28,6 +28,7 @@ final class Scenario {
     private final Operator operator;
     private final Producers producers;
     private final Reader reader;
+    private final Administrator administrator;
 
     private Scenario(Timeline time) {
         this.time = time;
@@ -50,6 +51,7 @@ final class Scenario {
                         controllers,
                         promises);
         this.producers = new Producers(time, network, brokers, promises);
+        this.administrator = new Administrator(time, network, brokers, promises);
         this.reader = new Reader(time, network, brokers, promises);
     }
 
@@ -86,6 +88,7 @@ final class Scenario {
         brokers.forEach(BrokerHost::start);
         producers.start();
         reader.start();
+        administrator.start();
         operator.watchController();
         watchEpochs();
         if (!layout
@@ -112,7 +115,9 @@ final class Scenario {
             hangDiskOfMaster();
         }
         producers.stop();
+        administrator.stop();
         await(this::difference);
+        await(administrator::difference);
         promises.checkAll();
     }
 

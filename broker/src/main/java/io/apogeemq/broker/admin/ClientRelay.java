@@ -6,6 +6,7 @@ import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.ConsumerMember;
 import io.apogeemq.broker.group.GroupConfigs;
+import io.apogeemq.broker.query.ViewMessageProcessor;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.MessageId;
@@ -104,9 +105,7 @@ public final class ClientRelay {
                             + "' here");
         }
         try (MappedSlice slice = found.get()) {
-            byte[] record = new byte[slice.length()];
-            slice.buffer().get(0, record);
-            return record;
+            return ViewMessageProcessor.forClients(slice);
         }
     }
 

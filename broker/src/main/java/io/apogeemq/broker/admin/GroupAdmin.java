@@ -3,8 +3,9 @@ package io.apogeemq.broker.admin;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.group.GroupConfigs;
-import io.apogeemq.broker.offset.ConsumerOffsets;
-import io.apogeemq.broker.offset.OffsetFile;
+import io.apogeemq.broker.offset.OffsetRow;
+import io.apogeemq.broker.state.Confirmations;
+import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -29,37 +30,31 @@ import org.slf4j.LoggerFactory;
 /**
  * Handles consumer group settings: create or update (200, 225), show (352, 201), delete (207).
  *
- * <p>Threads: the admin executor; changes are durable when they are answered.
+ * <p>Threads: the admin executor; changes are answered when they are confirmed.
  */
 public final class GroupAdmin {
     private static final Logger log = LoggerFactory.getLogger(GroupAdmin.class);
 
     private final GroupConfigs groups;
-    private final ConsumerOffsets offsets;
-    private final OffsetFile offsetFile;
+    private final Confirmations confirmations;
     private final BrokerStats stats;
 
-    public GroupAdmin(
-            GroupConfigs groups,
-            ConsumerOffsets offsets,
-            OffsetFile offsetFile,
-            BrokerStats stats) {
+    public GroupAdmin(GroupConfigs groups, Confirmations confirmations, BrokerStats stats) {
         this.groups = requireNonNull(groups, "groups");
-        this.offsets = requireNonNull(offsets, "offsets");
-        this.offsetFile = requireNonNull(offsetFile, "offsetFile");
+        this.confirmations = requireNonNull(confirmations, "confirmations");
         this.stats = requireNonNull(stats, "stats");
     }
 
     /** Handles UPDATE_AND_CREATE_SUBSCRIPTIONGROUP (200). */
     public void createOrUpdate(RemotingCommand request, Reply reply) {
         save(List.of(SubscriptionGroupConfigJson.fromJson(request.bodyBytes())));
-        Answers.done(reply);
+        confirmations.answer(reply);
     }
 
     /** Handles UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST (225): all or none. */
     public void createOrUpdateAll(RemotingCommand request, Reply reply) {
         save(SubscriptionGroupList.fromJson(request.bodyBytes()).groupConfigList());
-        Answers.done(reply);
+        confirmations.answer(reply);
     }
 
     private void save(List<SubscriptionGroupConfig> wanted) {
@@ -72,6 +67,7 @@ public final class GroupAdmin {
         }
         List<SubscriptionGroupConfig> updated =
                 wanted.stream().map(this::applyAttributeChanges).toList();
+        confirmations.requireReplicas();
         groups.putAll(updated);
         updated.forEach(group -> log.info("group settings changed settings={}", group));
     }
@@ -141,17 +137,18 @@ public final class GroupAdmin {
     /** Handles DELETE_SUBSCRIPTIONGROUP (207); succeeds if there is no such group. */
     public void delete(RemotingCommand request, Reply reply) {
         var header = DeleteSubscriptionGroupRequestHeader.read(request.fields());
-        if (groups.remove(header.groupName())) {
+        confirmations.requireReplicas();
+        List<StateEntry> offsets =
+                header.cleanOffset()
+                        ? List.of(OffsetRow.removalOfGroup(header.groupName()))
+                        : List.of();
+        if (groups.remove(header.groupName(), offsets)) {
             log.info(
                     "group deleted group={} withOffsets={}",
                     header.groupName(),
                     header.cleanOffset());
         }
         stats.removeGroup(header.groupName());
-        if (header.cleanOffset()) {
-            offsets.removeGroup(header.groupName());
-            offsetFile.writeIfChanged();
-        }
-        Answers.done(reply);
+        confirmations.answer(reply);
     }
 }

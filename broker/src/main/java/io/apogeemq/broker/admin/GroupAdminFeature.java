@@ -26,6 +26,7 @@ import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.offset.OffsetReset;
 import io.apogeemq.broker.pull.PullFeature;
+import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.store.MessageStore;
@@ -34,6 +35,7 @@ import io.apogeemq.store.MessageStore;
 public final class GroupAdminFeature {
     public GroupAdminFeature(
             FeatureHost host,
+            StateFeature state,
             TopicFeature topics,
             GroupFeature groups,
             OffsetFeature offsets,
@@ -42,10 +44,8 @@ public final class GroupAdminFeature {
         MessageStore store = host.store();
         ConsumerGroups consumers = groups.consumers();
 
-        var admin =
-                new GroupAdmin(
-                        groups.configs(), offsets.committed(), offsets.file(), stats.counters());
-        host.serve(UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, admin::createOrUpdate, ADMIN, MASTER);
+var admin = new GroupAdmin(groups.configs(), state.confirmations(), stats.counters());
+host.serve(UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, admin::createOrUpdate, ADMIN, MASTER);
         host.serve(
                 UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST, admin::createOrUpdateAll, ADMIN, MASTER);
         host.serve(DELETE_SUBSCRIPTIONGROUP, admin::delete, ADMIN, MASTER);
@@ -80,7 +80,8 @@ public final class GroupAdminFeature {
         var reset =
                 new OffsetReset(
                         offsets.committed(),
-                        offsets.file(),
+                        state.journal(),
+                        state.confirmations(),
                         groups.configs(),
                         topics.configs(),
                         store,

@@ -185,13 +185,6 @@ public final class FeatureHost implements AutoCloseable {
         };
     }
 
-    /** Declares a table whose changes are saved in the background, and when the role ends. */
-    public void table(String name, Runnable saveChanges) {
-        Duration interval = live.values().duration(BrokerConfigKeys.FLUSH_CONSUMER_OFFSET_INTERVAL);
-        every(interval, name, saveChanges, admin);
-        onStop(name, saveChanges::run);
-    }
-
     /** Declares short periodic work, which runs on the scheduler. */
     public void every(Duration interval, String name, Runnable work) {
         every(interval, name, work, Runnable::run);

@@ -2,44 +2,46 @@ package io.apogeemq.broker.group;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.broker.persist.JsonTable;
+import io.apogeemq.broker.state.StateEntry;
+import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.broker.state.StateTable;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
-import io.apogeemq.common.io.DurableFiles;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.DataVersion;
+import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The consumer groups of this broker; stored in {@code config/subscriptionGroup.json}.
  *
- * <p>Changes by an administrator are durable before they are visible. Groups are also created on
+ * <p>An entry of the journal has the name of a group and its settings as JSON. Groups are also created on
  * first use, with default settings. Those are saved once they have committed an offset or were
  * connected for ten minutes; otherwise they are removed then, and the next use creates them again.
  *
- * <p>Threads: any thread looks up groups and creates them on first use, without blocking. {@link
- * #put}, {@link #remove} and {@link #saveUsed} hold {@code changeLock} while the file is written:
- * admin threads only.
+ * <p>Threads: any thread looks up groups and creates them on first use, without blocking. Other changes come from admin threads, under the lock of the journal.
  *
- * <p>Errors: {@link MqException} (fault) if a change can't be written; it does not happen then.
+ * <p>Errors: {@link RequestRefused} if a change can't be appended; it does not happen then.
  */
-public final class GroupConfigs {
+public final class GroupConfigs implements StateTable {
+    private static final String NAME = "groups";
     private static final Logger log = LoggerFactory.getLogger(GroupConfigs.class);
 
     /** Bit of the forbidden table: the group may not read the topic. */
@@ -55,7 +57,7 @@ public final class GroupConfigs {
 
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
-    private final JsonTable<SubscriptionGroupTable> file;
+    private final StateJournal journal;
     private final BooleanSupplier autoCreates;
     private final Clock clock;
     private final LogThrottle creations;
@@ -65,46 +67,32 @@ public final class GroupConfigs {
     /** Unsaved groups, created on first use, with the nanoTime of their creation. */
     private final ConcurrentMap<String, Long> unsaved = new ConcurrentHashMap<>();
 
-    private final Map<String, Map<String, Integer>> forbidden; // immutable, by group and topic
-    private final ReentrantLock changeLock = new ReentrantLock();
-    private volatile DataVersion version; // written under changeLock
-    private volatile boolean hasUnwritten;
+    private volatile Map<String, Map<String, Integer>> forbidden = Map.of(); // by group and topic
+    private volatile DataVersion version = DataVersion.NONE; // written after the groups
+    private volatile Predicate<String> hasOffsets = group -> false;
 
-    private GroupConfigs(
-            JsonTable<SubscriptionGroupTable> file,
-            SubscriptionGroupTable loaded,
-            BooleanSupplier autoCreates,
-            Clock clock) {
-        this.file = file;
+    private GroupConfigs(StateJournal journal, BooleanSupplier autoCreates, Clock clock) {
+        this.journal = journal;
         this.autoCreates = requireNonNull(autoCreates, "autoCreates");
         this.clock = requireNonNull(clock, "clock");
         this.creations = new LogThrottle(LOG_INTERVAL, clock);
         this.refusals = new LogThrottle(LOG_INTERVAL, clock);
-        this.version = loaded.dataVersion();
-        this.forbidden = Map.copyOf(loaded.forbiddenTable());
-        for (String builtIn : GroupName.builtIn()) {
-            groups.put(builtIn, SubscriptionGroupConfig.named(builtIn));
-        }
-        groups.putAll(loaded.groups());
     }
 
     /**
-     * Reads {@code subscriptionGroup.json} in the directory.
+     * Loads the table.
      *
      * @param autoCreates whether first use creates a group, queried each time
      * @throws MqException (fault) if the file exists but cannot be read
      */
     public static GroupConfigs open(
-            DurableFiles files, Path configDir, BooleanSupplier autoCreates, Clock clock) {
-        JsonTable<SubscriptionGroupTable> file =
-                new JsonTable<>(
-                        files,
-                        configDir.resolve("subscriptionGroup.json"),
-                        SubscriptionGroupTable::read);
-        SubscriptionGroupTable loaded =
-                file.load()
-                        .orElse(new SubscriptionGroupTable(DataVersion.NONE, Map.of(), Map.of()));
-        return new GroupConfigs(file, loaded, autoCreates, clock);
+            StateJournal journal, BooleanSupplier autoCreates, Clock clock) {
+        return journal.open(new GroupConfigs(journal, autoCreates, clock));
+    }
+
+    /** Tells which of the groups created on first use are to be saved. */
+    public void saveThoseWith(Predicate<String> offsets) {
+        hasOffsets = offsets;
     }
 
     /** The settings of a group, or null if it does not exist. Hot: one lookup, no lock. */
@@ -157,12 +145,7 @@ public final class GroupConfigs {
 
     /** All groups with the version of the table. */
     public SubscriptionGroupTable table() {
-        changeLock.lock();
-        try {
-            return tableOf(version, new TreeMap<>(groups));
-        } finally {
-            changeLock.unlock();
-        }
+        return new SubscriptionGroupTable(version, new TreeMap<>(groups), forbidden);
     }
 
     /** The version of the table. */
@@ -170,18 +153,9 @@ public final class GroupConfigs {
         return version;
     }
 
-    /** Takes over all groups of a master, with the version of its table. */
+    /** Takes over all groups of a master without the journal, with the version of its table. */
     public void replaceAll(SubscriptionGroupTable table) {
-        changeLock.lock();
-        try {
-            file.write(tableOf(table.dataVersion(), table.groups()));
-            groups.putAll(table.groups());
-            groups.keySet().retainAll(table.groups().keySet());
-            unsaved.clear();
-            version = table.dataVersion();
-        } finally {
-            changeLock.unlock();
-        }
+        journal.changeLocally(this, () -> replace(table));
     }
 
     /** Creates or updates a group. */
@@ -189,101 +163,123 @@ public final class GroupConfigs {
         putAll(List.of(group));
     }
 
-    /** Creates or updates several groups with one write. */
+    /** Creates or updates several groups, all or none. */
     public void putAll(Collection<SubscriptionGroupConfig> wanted) {
-        changeLock.lock();
-        try {
-            Map<String, SubscriptionGroupConfig> before = saved();
-            Map<String, SubscriptionGroupConfig> after = new TreeMap<>(before);
-            wanted.forEach(group -> after.put(group.groupName(), group));
-            if (!after.equals(before) || hasUnwritten) {
-                write(after);
-                for (SubscriptionGroupConfig group : wanted) {
-                    groups.put(group.groupName(), group);
-                    unsaved.remove(group.groupName());
-                }
-            }
-        } finally {
-            changeLock.unlock();
-        }
-    }
-
-    /** Removes a group; false if it does not exist. */
-    public boolean remove(String group) {
-        changeLock.lock();
-        try {
-            Map<String, SubscriptionGroupConfig> after = saved();
-            if (after.remove(group) != null) {
-                write(after);
-            }
-            unsaved.remove(group);
-            return groups.remove(group) != null;
-        } finally {
-            changeLock.unlock();
-        }
-    }
-
-    /** Saves auto-created groups that are in use by now. Admin threads only. */
-    public void saveUsed(Predicate<String> hasOffsets) {
-        changeLock.lock();
-        try {
-            if (unsaved.keySet().removeIf(hasOffsets) || hasUnwritten) {
-                write(saved());
-            }
-        } finally {
-            changeLock.unlock();
-        }
+        journal.change(() -> wanted.stream().map(GroupConfigs::entry).toList());
     }
 
     /**
-     * Removes auto-created groups that are unused after a while, and returns them. Those with members
-     * are written by the next {@link #saveUsed}.
+     * Removes a group; false if it does not exist.
+     *
+     * @param with entries of other tables that belong to the same change
      */
-    public List<String> removeUnused(Predicate<String> hasMembers) {
-        long now = clock.nanoTime();
-        List<String> forgotten = new ArrayList<>();
-        changeLock.lock();
-        try {
-            unsaved.forEach(
-                    (group, created) -> {
-                        if (now - created < UNUSED_TIME.toNanos()) {
-                            return;
-                        }
-                        if (hasMembers.test(group)) {
-                            unsaved.remove(group);
-                            hasUnwritten = true;
-                        } else if (forgotten.size() < MAX_REMOVED_PER_RUN) {
-                            forgotten.add(group);
-                        }
-                    });
-            forgotten.forEach(groups::remove);
-            forgotten.forEach(unsaved::remove);
-        } finally {
-            changeLock.unlock();
-        }
-        return forgotten;
+    public boolean remove(String group, List<StateEntry> with) {
+        boolean exists = groups.containsKey(group);
+        journal.change(
+                () ->
+                        Stream.concat(Stream.of(StateEntry.removal(NAME, group)), with.stream())
+                                .toList());
+        return exists;
     }
 
-    private Map<String, SubscriptionGroupConfig> saved() {
+    /** Removes auto-created groups that are unused after a while, and returns them. Those with members are saved. */
+    public List<String> removeUnused(Predicate<String> hasMembers) {
+        long createdBefore = clock.nanoTime() - UNUSED_TIME.toNanos();
+        Predicate<String> isOld = group -> unsaved.get(group) - createdBefore <= 0;
+        return journal.read(
+                () -> {
+                    save(isOld.and(hasMembers));
+                    List<String> forgotten =
+                            unsaved.keySet().stream()
+                                    .filter(isOld)
+                                    .limit(MAX_REMOVED_PER_RUN)
+                                    .toList();
+                    forgotten.forEach(unsaved::remove);
+                    forgotten.forEach(groups::remove);
+                    return forgotten;
+                });
+    }
+
+    /** If the log takes nothing, only the file gets them: their next use creates them anywhere. */
+    private void save(Predicate<String> isUsed) {
+        List<StateEntry> entries =
+                unsaved.keySet().stream()
+                        .filter(isUsed)
+                        .map(group -> entry(SubscriptionGroupConfig.named(group)))
+                        .toList();
+        if (!entries.isEmpty()) {
+            journal.changeLocally(this, () -> update(entries));
+            journal.record(this, entries);
+        }
+    }
+
+    private static StateEntry entry(SubscriptionGroupConfig group) {
+        return new StateEntry(NAME, group.groupName(), SubscriptionGroupConfigJson.toJson(group));
+    }
+
+    // ---- the journal's side
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public String fileName() {
+        return "subscriptionGroup.json";
+    }
+
+    @Override
+    public void loaded(boolean isComplete) {
+        GroupName.builtIn()
+                .forEach(name -> groups.putIfAbsent(name, SubscriptionGroupConfig.named(name)));
+    }
+
+    @Override
+    public void tick() {
+        save(hasOffsets);
+    }
+
+    @Override
+    public void apply(List<StateEntry> entries, long endOffset) {
+        update(entries);
+    }
+
+    private void update(List<StateEntry> entries) {
+        boolean isChanged = false;
+        for (StateEntry entry : entries) {
+            if (entry.isRemoval()) {
+                unsaved.remove(entry.key());
+                isChanged |= groups.remove(entry.key()) != null;
+            } else {
+                SubscriptionGroupConfig group = SubscriptionGroupConfigJson.fromJson(entry.value());
+                isChanged |= !group.equals(groups.put(entry.key(), group));
+                isChanged |= unsaved.remove(entry.key()) != null;
+            }
+        }
+        if (isChanged) {
+            DataVersion last = version;
+            version = last.next(last.stateVersion(), clock.millis());
+        }
+    }
+
+    @Override
+    public Consumer<JsonOut> snapshot() {
         Map<String, SubscriptionGroupConfig> saved = new TreeMap<>(groups);
         unsaved.keySet().forEach(saved::remove);
-        return saved;
+        return new SubscriptionGroupTable(version, saved, forbidden)::writeMembers;
     }
 
-    private void write(Map<String, SubscriptionGroupConfig> after) {
-        hasUnwritten = false; // before writing: later changes belong to the next write
-        DataVersion next = version.next(version.stateVersion(), clock.millis());
-        try {
-            file.write(tableOf(next, after));
-        } catch (MqException e) {
-            hasUnwritten = true;
-            throw e;
-        }
-        version = next;
+    @Override
+    public void restore(JsonObject snapshot) {
+        replace(SubscriptionGroupTable.read(snapshot));
     }
 
-    private SubscriptionGroupTable tableOf(
-            DataVersion tableVersion, Map<String, SubscriptionGroupConfig> table) {
-        return new SubscriptionGroupTable(tableVersion, table, forbidden);
+    private void replace(SubscriptionGroupTable table) {
+        groups.putAll(table.groups());
+        unsaved.clear();
+        groups.keySet().retainAll(table.groups().keySet());
+        forbidden = Map.copyOf(table.forbiddenTable());
+        version = table.dataVersion();
     }
 }

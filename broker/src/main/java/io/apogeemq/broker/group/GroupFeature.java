@@ -12,6 +12,8 @@ import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.filter.FilterTable;
+import io.apogeemq.broker.state.StateFeature;
+import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.concurrent.Clock;
@@ -36,11 +38,12 @@ public final class GroupFeature {
 
     public GroupFeature(
             FeatureHost host,
+            StateFeature state,
             TopicFeature topics,
             StatsFeature stats,
             Supplier<List<String>> nameServers,
             Optional<GroupFeature> before) {
-        tables = before.isPresent() ? before.get().tables : open(host);
+        tables = before.isPresent() ? before.get().tables : open(host, state.journal());
 
         var clients =
                 new HeartbeatProcessor(
@@ -73,13 +76,11 @@ public final class GroupFeature {
         host.onDisconnect(producers()::connectionClosed);
     }
 
-    private static Tables open(FeatureHost host) {
+    private static Tables open(FeatureHost host, StateJournal journal) {
         LiveConfig live = host.live();
         Clock clock = host.clock();
         Duration timeout = live.values().duration(BrokerConfigKeys.CHANNEL_EXPIRED_TIMEOUT);
-        var configs =
-                GroupConfigs.open(
-                        host.store().smallFiles(), host.configDir(), live::autoCreateGroups, clock);
+        var configs = GroupConfigs.open(journal, live::autoCreateGroups, clock);
         var notice = new RebalanceNotice(configs, live::notifiesGroupChanges);
         return new Tables(
                 configs,

@@ -8,6 +8,7 @@ import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.server.RequestRefused;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * find a group by its route.
  *
  * <p>Threads: called on io threads for every heartbeat, without blocking; the executor creates the
- * topics, because that writes a file. Existing topics are not changed.
+ * topics, on a master only. Existing topics are not changed.
  */
 final class RetryTopics {
     private static final Logger log = LoggerFactory.getLogger(RetryTopics.class);
@@ -38,6 +39,7 @@ final class RetryTopics {
     void ensure(SubscriptionGroupConfig group) {
         String topic = GroupName.retryTopic(group.groupName());
         if (topics.find(topic).isPresent()
+                || !topics.isChangeable()
                 || topics.size() >= AutoCreate.MAX_TOPICS
                 || !inProgress.add(topic)) {
             return;
@@ -50,6 +52,11 @@ final class RetryTopics {
                             topics.createIfAbsent(
                                     TopicConfig.of(
                                             topic, queues, queues, QueuePermission.READ_WRITE));
+                        } catch (RequestRefused e) {
+                            log.debug(
+                                    "retry topic not created topic={} why={}",
+                                    topic,
+                                    e.getMessage());
                         } finally {
                             inProgress.remove(topic);
                         }

@@ -54,7 +54,7 @@ public final class UnusedGroups {
                         .map(TopicConfig::topicName)
                         .limit(MAX_TOPICS_PER_RUN)
                         .toList();
-        if (!unused.isEmpty()) {
+        if (!unused.isEmpty() && topics.isChangeable()) {
             topics.deleteAll(unused);
         }
     }

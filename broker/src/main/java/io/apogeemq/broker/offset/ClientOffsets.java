@@ -98,15 +98,19 @@ public final class ClientOffsets {
         if (position == null) {
             return ConsumerOffsets.NO_OFFSET;
         }
+        boolean wasPending = position.isResetPending();
         long target = position.redirect(offset);
+        if (wasPending && target == ConsumerOffsets.NO_OFFSET) {
+            offsets.noteChange();
+        }
         BroadcastReset reset = position.broadcastReset();
         return target != ConsumerOffsets.NO_OFFSET || reset.isComplete()
                 ? target
                 : reset.redirect(offset, client, consumers.find(group));
     }
 
-    private CommitResult advance(
-            String group, String topic, int queueId, long offset, Connection client) {
+    /** Commits an offset, forwards only. */
+    CommitResult advance(String group, String topic, int queueId, long offset, Connection client) {
         return truncation.isObsolete(group, topic, queueId, offset, client)
                 ? CommitResult.RESET_PENDING
                 : offsets.commit(group, topic, queueId, offset, client.remoteAddress());

@@ -9,15 +9,15 @@ import io.apogeemq.store.append.AppendRequest;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Predicate;
 
 /**
  * The committed offsets by group, topic and queue: each is the offset of the first message that is
@@ -29,13 +29,11 @@ import java.util.concurrent.ConcurrentMap;
  * <p>Hot: {@link #commit}, {@link #committed} and {@link #recordPull} cost two
  * hash lookups and an array access, without lock or allocation.
  *
- * <p>Threads: safe for any thread. Call {@link #restore} before the broker serves.
+ * <p>Threads: safe for any thread. {@link OffsetTable} makes all changes but commits.
  */
 public final class ConsumerOffsets {
     /** The group has no offset in the queue. */
     public static final long NO_OFFSET = -1;
-
-    private static final char SEPARATOR = '@'; // in no topic or group name
 
     /** The ends of the queues in the store. */
     @FunctionalInterface
@@ -83,7 +81,7 @@ public final class ConsumerOffsets {
             return CommitResult.REFUSED_NEGATIVE;
         }
         QueuePosition position = position(group, topic, queueId);
-        if (position != null && offset == position.committed()) {
+        if (position != null && offset == position.committed() && !position.isResetPending()) {
             return position.commit(offset, client, false); // unchanged: the common case
         }
         if (offset > queueEnds.maxOffset(topic, queueId)) {
@@ -143,7 +141,7 @@ public final class ConsumerOffsets {
         byGroup.getOrDefault(group, new ConcurrentHashMap<>())
                 .forEach(
                         (topic, positions) -> {
-                            if (!copy(positions).isEmpty()) {
+                            if (!isEmpty(positions)) {
                                 topics.add(topic);
                             }
                         });
@@ -156,7 +154,7 @@ public final class ConsumerOffsets {
         byGroup.forEach(
                 (group, topics) -> {
                     TopicPositions positions = topics.get(topic);
-                    if (positions != null && !copy(positions).isEmpty()) {
+                    if (positions != null && !isEmpty(positions)) {
                         groups.add(group);
                     }
                 });
@@ -164,14 +162,14 @@ public final class ConsumerOffsets {
     }
 
     /** Removes a group. */
-    public void removeGroup(String group) {
+    void removeGroup(String group) {
         if (byGroup.remove(group) != null | restartedGroups.remove(group)) {
             noteChange();
         }
     }
 
     /** Removes a deleted topic. */
-    public void removeTopic(String topic) {
+    void removeTopic(String topic) {
         for (Map<String, TopicPositions> topics : byGroup.values()) {
             if (topics.remove(topic) != null) {
                 noteChange();
@@ -181,72 +179,82 @@ public final class ConsumerOffsets {
 
     /** All offsets, for the file and for followers. */
     public ConsumerOffsetTable snapshot() {
-        Map<String, SortedMap<Integer, Long>> table = new HashMap<>();
+        return new ConsumerOffsetTable(
+                version, OffsetRow.byKey(rows(position -> true)), restartedGroups);
+    }
+
+    /** The offsets of some positions. */
+    List<OffsetRow> rows(Predicate<QueuePosition> isWanted) {
+        List<OffsetRow> rows = new ArrayList<>();
         byGroup.forEach(
                 (group, topics) ->
                         topics.forEach(
                                 (topic, positions) -> {
-                                    SortedMap<Integer, Long> offsets = copy(positions);
-                                    if (!offsets.isEmpty()) {
-                                        table.put(topic + SEPARATOR + group, offsets);
+                                    List<OffsetRow.Cell> cells = cells(positions, isWanted);
+                                    if (!cells.isEmpty()) {
+                                        rows.add(new OffsetRow(topic, group, cells));
                                     }
                                 }));
-        return new ConsumerOffsetTable(version, table, restartedGroups);
+        return rows;
     }
 
     /**
-     * Loads a stored table. Offsets outside the queues are moved to the nearest valid offset and
-     * added to {@code corrections}: no offset outlives the log.
+     * Takes a stored table in place of all that is recorded.
+     *
+     * @param resets pending ones: queue ids by the key of their row
      */
-    void restore(ConsumerOffsetTable table, Collection<OffsetCorrection> corrections) {
-        version = table.dataVersion();
-        restartedGroups.addAll(table.restartedGroups());
-        table.offsetTable()
-                .forEach(
-                        (key, offsets) -> {
-                            int split = key.indexOf(SEPARATOR);
-                            if (split > 0 && split < key.length() - 1) {
-                                restore(
-                                        key.substring(split + 1),
-                                        key.substring(0, split),
-                                        offsets,
-                                        corrections);
-                            }
-                        });
-    }
-
-    private void restore(
-            String group,
-            String topic,
-            SortedMap<Integer, Long> offsets,
+    void restore(
+            ConsumerOffsetTable table,
+            Map<String, List<Integer>> resets,
             Collection<OffsetCorrection> corrections) {
-        offsets.forEach(
-                (queueId, stored) -> {
-                    if (queueId < 0 || queueId > AppendRequest.MAX_QUEUE_ID || stored < 0) {
-                        return; // RocketMQ accepts such commits and treats them as none
-                    }
-                    long end = queueEnds.maxOffset(topic, queueId);
-                    if (stored > end) {
-                        corrections.add(new OffsetCorrection(group, topic, queueId, stored, end));
-                        changed = true;
-                    }
-                    topicPositions(group, topic).findOrAdd(queueId).set(Math.min(stored, end));
-                });
+        for (OffsetRow row : rows(position -> !position.isUnrecorded())) {
+            Map<Integer, Long> kept =
+                    table.offsetTable().getOrDefault(row.key(), Collections.emptySortedMap());
+            row.cells().stream()
+                    .filter(cell -> !kept.containsKey(cell.queueId()))
+                    .forEach(
+                            cell ->
+                                    position(row.group(), row.topic(), cell.queueId())
+                                            .adopt(NO_OFFSET, false));
+        }
+        byGroup.values().forEach(topics -> topics.values().removeIf(ConsumerOffsets::isEmpty));
+        byGroup.values().removeIf(Map::isEmpty);
+        version = table.dataVersion();
+        restartedGroups.retainAll(table.restartedGroups());
+        restartedGroups.addAll(table.restartedGroups());
+        OffsetRow.allOf(table, resets).forEach(row -> adopt(row, corrections));
     }
 
-    /** Takes over all offsets of a master, whose log this broker has. */
-    public void replaceAll(ConsumerOffsetTable table) {
-        for (String group : byGroup.keySet()) {
-            for (String topic : topicsOf(group)) {
-                if (!table.offsetTable().containsKey(topic + SEPARATOR + group)) {
-                    byGroup.getOrDefault(group, new ConcurrentHashMap<>()).remove(topic);
+    /** Takes recorded offsets. Those beyond the end of their queue are moved there, and added to {@code corrections}: no offset outlives the log. */
+    void adopt(OffsetRow row, Collection<OffsetCorrection> corrections) {
+        for (OffsetRow.Cell cell : row.cells()) {
+            int queueId = cell.queueId();
+            if (queueId < 0 || queueId > AppendRequest.MAX_QUEUE_ID || cell.offset() < 0) {
+                continue; // RocketMQ accepts such commits and treats them as none
+            }
+            long end = queueEnds.maxOffset(row.topic(), queueId);
+            if (cell.offset() > end) {
+                corrections.add(
+                        new OffsetCorrection(
+                                row.group(), row.topic(), queueId, cell.offset(), end));
+                changed = true;
+            }
+            topicPositions(row.group(), row.topic())
+                    .findOrAdd(queueId)
+                    .adopt(Math.min(cell.offset(), end), cell.isReset());
+        }
+    }
+
+    /** Notes that the journal has these offsets. */
+    void recorded(List<OffsetRow> rows) {
+        for (OffsetRow row : rows) {
+            for (OffsetRow.Cell cell : row.cells()) {
+                QueuePosition position = position(row.group(), row.topic(), cell.queueId());
+                if (position != null) {
+                    position.recorded(cell.offset(), cell.isReset());
                 }
             }
         }
-        byGroup.values().removeIf(Map::isEmpty);
-        restartedGroups.retainAll(table.restartedGroups());
-        restore(table, new ArrayList<>());
-        noteChange();
     }
 
     /** Whether anything changed since the last call; call before writing the table. */
@@ -259,7 +267,7 @@ public final class ConsumerOffsets {
         return true;
     }
 
-    /** Marks the table as changed, e.g. because writing it failed. */
+    /** Marks the table as changed. */
     void noteChange() {
         if (!changed) { // a read is cheaper than a write for all but the first change
             changed = true;
@@ -278,15 +286,20 @@ public final class ConsumerOffsets {
                 .computeIfAbsent(topic, name -> new TopicPositions());
     }
 
-    private static SortedMap<Integer, Long> copy(TopicPositions positions) {
-        SortedMap<Integer, Long> offsets = new TreeMap<>();
+    private static boolean isEmpty(TopicPositions positions) {
+        return cells(positions, position -> true).isEmpty();
+    }
+
+    private static List<OffsetRow.Cell> cells(
+            TopicPositions positions, Predicate<QueuePosition> isWanted) {
+        List<OffsetRow.Cell> cells = new ArrayList<>();
         for (int queueId = 0; queueId < positions.size(); queueId++) {
             QueuePosition position = positions.find(queueId);
-            if (position != null && position.committed() >= 0) {
-                offsets.put(queueId, position.committed());
+            if (position != null && position.committed() >= 0 && isWanted.test(position)) {
+                cells.add(position.toCell(queueId));
             }
         }
-        return offsets;
+        return cells;
     }
 
     private static void requireOffset(int queueId, long offset) {

@@ -3,6 +3,7 @@ package io.apogeemq.broker.offset;
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.broker.feature.RunsOn.IO;
+import static io.apogeemq.remoting.code.RequestCode.FORWARD_COMMITS;
 import static io.apogeemq.remoting.code.RequestCode.GET_EARLIEST_MSG_STORETIME;
 import static io.apogeemq.remoting.code.RequestCode.GET_MAX_OFFSET;
 import static io.apogeemq.remoting.code.RequestCode.GET_MIN_OFFSET;
@@ -12,8 +13,9 @@ import static io.apogeemq.remoting.code.RequestCode.UPDATE_CONSUMER_OFFSET;
 
 import io.apogeemq.broker.failover.Takeover;
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.group.GroupConfigs;
+import io.apogeemq.broker.feature.Roles;
 import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.store.MessageStore;
@@ -27,12 +29,13 @@ public final class OffsetFeature {
     private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
 
     private final ConsumerOffsets committed;
-    private final OffsetFile file;
+    private final OffsetTable table;
     private final LogTruncation truncation;
 
     /** Call before anything is appended: offsets are compared with the ends of the queues. */
     public OffsetFeature(
             FeatureHost host,
+            StateFeature state,
             Takeover takeover,
             TopicFeature topics,
             GroupFeature groups,
@@ -40,24 +43,31 @@ public final class OffsetFeature {
         MessageStore store = host.store();
         if (before.isPresent()) {
             committed = before.get().committed;
-            file = before.get().file;
+            table = before.get().table;
         } else {
             committed = new ConsumerOffsets(store::nextOffset);
-            file = new OffsetFile(store.smallFiles(), host.configDir(), committed, host.clock());
-            file.load(store.offsets().max() > 0, knownGroups(groups, topics));
+            Set<String> known = knownGroups(groups, topics);
+            table =
+                    new OffsetTable(
+                            state.journal(),
+                            committed,
+                            store,
+                            host.configDir(),
+                            known,
+                            host.clock());
+            state.journal().open(table);
+            topics.configs().addDependent(new TopicOffsets(committed, store));
+            groups.configs().saveThoseWith(committed::hasGroup);
         }
         truncation = openTruncation(host, takeover, groups);
-        topics.onDeleted(this::forget);
-        topics.configs()
-                .addListener(new AddedQueues(committed, file, store, () -> !host.isMaster()));
 
-        host.table("groups", () -> save(groups.configs()));
         host.every(EXPIRY_INTERVAL, "truncation-expiry", truncation::expire);
-        store.failingTasks().watch("consume-offsets", file::trouble);
 
+        var clients = new ClientOffsets(committed, truncation, groups.consumers());
+        var forwarded = new ForwardedCommits(clients, table, groups.configs(), topics.configs());
         var offsets =
                 new OffsetProcessor(
-                        new ClientOffsets(committed, truncation, groups.consumers()),
+                        clients,
                         truncation,
                         groups.configs(),
                         topics.configs(),
@@ -66,6 +76,7 @@ public final class OffsetFeature {
                         host.clock());
         host.serve(QUERY_CONSUMER_OFFSET, offsets::query, IO, ANY_ROLE);
         host.serve(UPDATE_CONSUMER_OFFSET, offsets::update, IO, ANY_ROLE);
+        host.serve(FORWARD_COMMITS, forwarded, ADMIN, Roles.FOLLOWED);
         host.serve(GET_MIN_OFFSET, offsets::min, IO, ANY_ROLE);
         host.serve(GET_MAX_OFFSET, host.ifConfirmed(offsets::max), IO, ANY_ROLE);
         host.serve(SEARCH_OFFSET_BY_TIMESTAMP, host.ifConfirmed(offsets::search), ADMIN, ANY_ROLE);
@@ -76,8 +87,8 @@ public final class OffsetFeature {
         return committed;
     }
 
-    public OffsetFile file() {
-        return file;
+    public OffsetTable table() {
+        return table;
     }
 
     /** Redirects consumers that have read more than this log has. */
@@ -106,16 +117,5 @@ public final class OffsetFeature {
                         takeover.mayBeShort(),
                         host.clock());
         return takeover.showsUnflushed() && store.hadCrashed() ? opened.afterCrash(store) : opened;
-    }
-
-    private void forget(String topic) {
-        committed.removeTopic(topic);
-        file.writeIfChanged();
-    }
-
-    /** Writes changed offsets, and the groups that got their first offset. */
-    private void save(GroupConfigs groups) {
-        file.writeIfChanged();
-        groups.saveUsed(committed::hasGroup);
     }
 }

@@ -144,7 +144,7 @@ public final class OffsetProcessor {
         answer(reply, header, offsets.commit(header, reply.connection(), reply.isWanted()));
     }
 
-    private static boolean hasQueue(TopicConfig topic, int queueId) {
+    static boolean hasQueue(TopicConfig topic, int queueId) {
         return queueId >= 0 && queueId < Math.max(topic.readQueueNums(), topic.writeQueueNums());
     }
 

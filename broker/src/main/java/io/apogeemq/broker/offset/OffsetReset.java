@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupConfigs;
+import io.apogeemq.broker.state.Confirmations;
+import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
@@ -16,7 +18,9 @@ import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.read.TimeBoundary;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -28,14 +32,15 @@ import org.slf4j.LoggerFactory;
  * at once; connected consumers learn of them by their waiting or next pull, and no consumer needs to be
  * connected.
  *
- * <p>Threads: the admin executor; the offsets are durable when the request is answered.
+ * <p>Threads: the admin executor; the request is answered when the reset is confirmed.
  */
 public final class OffsetReset {
     private static final Logger log = LoggerFactory.getLogger(OffsetReset.class);
     private static final int ALL_QUEUES = -1;
 
     private final ConsumerOffsets offsets;
-    private final OffsetFile file;
+    private final StateJournal journal;
+    private final Confirmations confirmations;
     private final GroupConfigs groups;
     private final TopicConfigs topics;
     private final MessageStore store;
@@ -46,7 +51,8 @@ public final class OffsetReset {
     /** @param wakePulls ends the waiting pulls of a group in a topic */
     public OffsetReset(
             ConsumerOffsets offsets,
-            OffsetFile file,
+            StateJournal journal,
+            Confirmations confirmations,
             GroupConfigs groups,
             TopicConfigs topics,
             MessageStore store,
@@ -54,7 +60,8 @@ public final class OffsetReset {
             ConsumerGroups consumers,
             BiConsumer<String, String> wakePulls) {
         this.offsets = requireNonNull(offsets, "offsets");
-        this.file = requireNonNull(file, "file");
+        this.journal = requireNonNull(journal, "journal");
+        this.confirmations = requireNonNull(confirmations, "confirmations");
         this.groups = requireNonNull(groups, "groups");
         this.topics = requireNonNull(topics, "topics");
         this.store = requireNonNull(store, "store");
@@ -79,13 +86,13 @@ public final class OffsetReset {
                     "subscription group [" + header.group() + "] does not exist");
         }
         SortedMap<MessageQueue, Long> table = new TreeMap<>();
-        targets(header, topic)
+        confirmations.requireReplicas();
+        move(header, targets(header, topic))
                 .forEach(
-                        (queueId, target) ->
+                        (queueId, offset) ->
                                 table.put(
                                         new MessageQueue(header.topic(), brokerName, queueId),
-                                        move(header, queueId, target)));
-        file.writeIfChanged();
+                                        offset));
         wakePulls.accept(header.group(), header.topic());
         log.info(
                 "offsets reset by an administrator group={} topic={} peer={} offsets={}",
@@ -93,9 +100,7 @@ public final class OffsetReset {
                 header.topic(),
                 reply.connection().remoteAddress(),
                 table.values());
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS, null, null, new ResetOffsetBody(table).toJson()));
+        Confirmations.answer(confirmations.confirm(), reply, new ResetOffsetBody(table).toJson());
     }
 
     private SortedMap<Integer, Long> targets(ResetOffsetRequestHeader header, TopicConfig topic) {
@@ -153,23 +158,36 @@ public final class OffsetReset {
         return header.offset();
     }
 
-    /** Without force a group can only go back; returns its new offset. */
-    private long move(ResetOffsetRequestHeader header, int queueId, long target) {
+    /** Without force a group can only go back; returns its new offsets. */
+    private Map<Integer, Long> move(ResetOffsetRequestHeader header, Map<Integer, Long> targets) {
         ConsumerGroup group = consumers.find(header.group());
-        // What a broadcasting group has here is an earlier reset, not its progress.
-        long now =
-                group.isBroadcasting()
-                        ? ConsumerOffsets.NO_OFFSET
-                        : offsets.committed(header.group(), header.topic(), queueId);
-        if (!header.force() && now != ConsumerOffsets.NO_OFFSET && target > now) {
-            return now;
+        Map<Integer, Long> after = new TreeMap<>(targets);
+        List<OffsetRow.Cell> moved = new ArrayList<>();
+        targets.forEach(
+                (queueId, target) -> {
+                    // What a broadcasting group has here is an earlier reset, not its progress.
+                    long now =
+                            group.isBroadcasting()
+                                    ? ConsumerOffsets.NO_OFFSET
+                                    : offsets.committed(header.group(), header.topic(), queueId);
+                    if (!header.force() && now != ConsumerOffsets.NO_OFFSET && target > now) {
+                        after.put(queueId, now);
+                    } else {
+                        moved.add(new OffsetRow.Cell(queueId, target, true));
+                    }
+                });
+        journal.change(
+                () -> List.of(new OffsetRow(header.topic(), header.group(), moved).toEntry()));
+        if (group.isBroadcasting()) {
+            moved.forEach(
+                    cell ->
+                            offsets.reset(
+                                    header.group(),
+                                    header.topic(),
+                                    cell.queueId(),
+                                    cell.offset(),
+                                    group.members()));
         }
-        offsets.reset(
-                header.group(),
-                header.topic(),
-                queueId,
-                target,
-                group.isBroadcasting() ? group.members() : List.of());
-        return target;
+        return after;
     }
 }

@@ -38,6 +38,10 @@ final class QueuePosition {
     private volatile SocketAddress committer = NO_CLIENT; // the last to commit the current offset
     private volatile SocketAddress reader = NO_CLIENT; // the last to read, or to move the offset
 
+    // What the journal has; written under its lock.
+    private long recorded = ConsumerOffsets.NO_OFFSET;
+    private boolean isResetRecorded;
+
     long committed() {
         return committed;
     }
@@ -108,9 +112,38 @@ final class QueuePosition {
         }
     }
 
-    /** Sets the offset without notifying consumers. */
-    void set(long offset) {
-        committed = offset;
+    OffsetRow.Cell toCell(int queueId) {
+        long offset = committed;
+        return new OffsetRow.Cell(queueId, offset, pendingReset == offset);
+    }
+
+    boolean isResetPending() {
+        return pendingReset != ConsumerOffsets.NO_OFFSET;
+    }
+
+    /** Whether consumers have done something that the journal lacks. */
+    boolean isUnrecorded() {
+        return committed != recorded || isResetPending() != isResetRecorded;
+    }
+
+    void recorded(long offset, boolean isReset) {
+        recorded = offset;
+        isResetRecorded = isReset;
+    }
+
+    /** Takes an offset of the journal. Only a reset overrules a higher commit that is not recorded yet. */
+    void adopt(long offset, boolean isReset) {
+        if (isReset) {
+            reset(offset, BroadcastReset.NONE);
+        } else {
+            pendingReset = ConsumerOffsets.NO_OFFSET;
+            long now;
+            do {
+                now = committed;
+            } while ((now == recorded || now < offset)
+                    && !COMMITTED.compareAndSet(this, now, offset));
+        }
+        recorded(offset, isReset);
     }
 
     /** Resets the offset; consumers are redirected until one reads or commits exactly there. */

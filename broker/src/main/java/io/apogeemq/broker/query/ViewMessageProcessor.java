@@ -2,12 +2,16 @@ package io.apogeemq.broker.query;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.common.message.RecordLayout;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.query.ViewMessageRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -23,6 +27,21 @@ public final class ViewMessageProcessor {
         this.store = requireNonNull(store, "store");
     }
 
+    /** A copy of a record. One of the journal gets zeros for its body, since tables may hold secrets; tools that walk the log need its length. */
+    public static byte[] forClients(MappedSlice slice) {
+        byte[] bytes = new byte[slice.length()];
+        slice.buffer().get(0, bytes);
+        SourceRecord record = SourceRecord.of(slice);
+        if (record.topic().equals(TopicName.BROKER_STATE)) {
+            int body =
+                    RecordLayout.headerBytes(
+                            RecordLayout.bornHostBytes(record.sysFlag()),
+                            RecordLayout.storeHostBytes(record.sysFlag()));
+            Arrays.fill(bytes, body, body + record.body().remaining(), (byte) 0);
+        }
+        return bytes;
+    }
+
     /** Handles the request. */
     public void view(RemotingCommand request, Reply reply) {
         long physicalOffset = ViewMessageRequestHeader.read(request.fields()).offset();
@@ -35,8 +54,7 @@ public final class ViewMessageProcessor {
         }
         byte[] record;
         try (MappedSlice slice = found.get()) {
-            record = new byte[slice.length()];
-            slice.buffer().get(0, record);
+            record = forClients(slice);
         }
         reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, record));
     }

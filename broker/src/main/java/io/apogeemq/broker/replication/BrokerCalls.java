@@ -41,8 +41,13 @@ final class BrokerCalls {
      * @throws IOException if the broker refuses
      */
     byte[] body(String address, int requestCode) throws IOException {
+        return body(address, requestCode, new byte[0]);
+    }
+
+    /** The same for a request with a body. */
+    byte[] body(String address, int requestCode, byte[] sent) throws IOException {
         RemotingCommand response =
-                call(address, RemotingCommand.request(requestCode, CommandHeader.EMPTY));
+                call(address, RemotingCommand.request(requestCode, CommandHeader.EMPTY, sent));
         try {
             if (response.code() != ResponseCode.SUCCESS) {
                 throw new IOException(

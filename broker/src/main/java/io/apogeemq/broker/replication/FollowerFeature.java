@@ -3,6 +3,7 @@ package io.apogeemq.broker.replication;
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.remoting.code.RequestCode.COPY_TABLES;
+import static io.apogeemq.remoting.code.RequestCode.FETCH_STATE;
 import static io.apogeemq.remoting.code.RequestCode.GET_ALL_CONSUMER_OFFSET;
 import static io.apogeemq.remoting.code.RequestCode.GET_ALL_DELAY_OFFSET;
 import static io.apogeemq.remoting.code.RequestCode.GET_ALL_MESSAGE_REQUEST_MODE;
@@ -17,6 +18,7 @@ import io.apogeemq.broker.feature.Roles;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.persist.JsonTable;
+import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.store.MessageStore;
@@ -37,6 +39,7 @@ public final class FollowerFeature {
     /** @param election if a controller elects the master; otherwise name servers know it */
     public FollowerFeature(
             FeatureHost host,
+            StateFeature state,
             Optional<Election> election,
             StoreChanges changes,
             ReplicationFeature replication,
@@ -60,7 +63,8 @@ public final class FollowerFeature {
                             follower,
                             topics.configs(),
                             groups.configs(),
-                            offsets.committed(),
+                            offsets.table(),
+                            state.journal(),
                             new JsonTable<>(store.smallFiles(), delayFile, DelayOffsetTable::read),
                             delays.copiedProgress(),
                             changes,
@@ -78,11 +82,13 @@ public final class FollowerFeature {
                         store,
                         topics.configs(),
                         groups.configs(),
-                        offsets.committed(),
-                        offsets.file(),
+                        offsets.table(),
+                        state.journal(),
+                        host.clock(),
                         delayOffsets,
                         delays::deliveredTimers);
         host.serve(GET_BROKER_HA_STATUS, status, ADMIN, ANY_ROLE);
+        host.serve(FETCH_STATE, tables::state, ADMIN, Roles.FOLLOWED);
         host.serve(COPY_TABLES, tables::copy, ADMIN, Roles.FOLLOWED);
         host.serve(GET_ALL_CONSUMER_OFFSET, tables::consumerOffsets, ADMIN, ANY_ROLE);
         host.serve(GET_ALL_DELAY_OFFSET, tables::delayOffsets, ADMIN, ANY_ROLE);

@@ -1,9 +1,10 @@
 package io.apogeemq.broker.replication;
 
 import io.apogeemq.broker.group.GroupConfigs;
-import io.apogeemq.broker.offset.ConsumerOffsets;
-import io.apogeemq.broker.offset.OffsetFile;
+import io.apogeemq.broker.offset.OffsetTable;
+import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -14,6 +15,7 @@ import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.remoting.protocol.replica.TableVersions;
 import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.store.LogOffsets;
 import io.apogeemq.store.MessageStore;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,7 +26,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Sends the tables of a master to its replicas: COPY_TABLES (30006), and for RocketMQ's slaves
+ * Sends the tables of a master to its replicas: FETCH_STATE (30010), for those without the journal COPY_TABLES (30006), and for RocketMQ's slaves
  * GET_ALL_CONSUMER_OFFSET (43), GET_ALL_DELAY_OFFSET (45), GET_TIMER_METRICS (61) and
  * GET_ALL_MESSAGE_REQUEST_MODE (402). A slave answers these, too, so that tools can compare the two.
  *
@@ -34,8 +36,9 @@ public final class MasterTables {
     private final MessageStore store;
     private final TopicConfigs topics;
     private final GroupConfigs groups;
-    private final ConsumerOffsets offsets;
-    private final OffsetFile offsetFile;
+    private final OffsetTable offsets;
+    private final StateJournal journal;
+    private final StateTransfer transfer;
     private final Supplier<DelayOffsetTable> delayOffsets;
     private final Supplier<ReplicaTables.Timers> timers;
 
@@ -46,17 +49,49 @@ public final class MasterTables {
             MessageStore store,
             TopicConfigs topics,
             GroupConfigs groups,
-            ConsumerOffsets offsets,
-            OffsetFile offsetFile,
+            OffsetTable offsets,
+            StateJournal journal,
+            Clock clock,
             Supplier<DelayOffsetTable> delayOffsets,
             Supplier<ReplicaTables.Timers> timers) {
         this.store = store;
         this.topics = topics;
         this.groups = groups;
         this.offsets = offsets;
-        this.offsetFile = offsetFile;
+        this.journal = journal;
+        this.transfer = new StateTransfer(clock);
         this.delayOffsets = delayOffsets;
         this.timers = timers;
+    }
+
+    /** Handles FETCH_STATE. */
+    public void state(RemotingCommand request, Reply reply) {
+        transfer.serve(request, reply, this::document);
+    }
+
+    private JsonBody document(boolean withTables) {
+        Optional<JsonBody> tables = withTables ? Optional.of(journal.snapshot()) : Optional.empty();
+        DelayOffsetTable delays = delayOffsets.get();
+        ReplicaTables.Timers delivered = timers.get();
+        Map<String, Long> deleted = withTables ? store.deletedTopics() : Map.of();
+        Map<String, SortedMap<Integer, Long>> next = withTables ? nextOffsets(false) : Map.of();
+        LogOffsets log = store.offsets(); // last: whatever the rest counts lies below its end
+        ReplicaTables progress =
+                new ReplicaTables(
+                        log.max(),
+                        log.min(),
+                        deleted,
+                        next,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(delays),
+                        delivered);
+        return out -> {
+            out.beginObject().member("progress", progress);
+            tables.ifPresent(all -> out.member("tables", all));
+            out.endObject();
+        };
     }
 
     /** Handles COPY_TABLES. */
@@ -69,16 +104,17 @@ public final class MasterTables {
     public ReplicaTables all() {
         // Not NONE: a table that was never written has that version.
         DataVersion none = DataVersion.NONE.next(-1, -1);
-        return changedSince(new TableVersions(true, none, none, none, none), true);
+        return journal.read(
+                () -> changedSince(new TableVersions(true, none, none, none, none), true));
     }
 
     private ReplicaTables changedSince(TableVersions known, boolean ofAllQueues) {
-        offsetFile.writeIfChanged(); // gives the changes a version
+
         // The log end is read last: whatever the tables count lies below it.
         var changedTopics = changed(topics.table(), t -> t.dataVersion(), known.topics());
         var changedGroups = changed(groups.table(), t -> t.dataVersion(), known.groups());
         Optional<ConsumerOffsetTable> changedOffsets =
-                changed(offsets.snapshot(), t -> t.dataVersion(), known.consumerOffsets());
+                changed(offsets.current(), t -> t.dataVersion(), known.consumerOffsets());
         Optional<DelayOffsetTable> changedDelays =
                 changed(delayOffsets.get(), t -> t.dataVersion(), known.delayOffsets());
         ReplicaTables.Timers delivered = timers.get();
@@ -117,7 +153,7 @@ public final class MasterTables {
 
     /** Handles GET_ALL_CONSUMER_OFFSET. */
     public void consumerOffsets(RemotingCommand request, Reply reply) {
-        answer(reply, offsets.snapshot());
+        answer(reply, offsets.current());
     }
 
     /** Handles GET_ALL_DELAY_OFFSET. */

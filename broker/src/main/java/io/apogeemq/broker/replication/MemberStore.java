@@ -1,6 +1,7 @@
 package io.apogeemq.broker.replication;
 
 import io.apogeemq.broker.config.BrokerIdentity;
+import io.apogeemq.broker.state.FetchedLog;
 import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.machine.Machine;
@@ -104,7 +105,7 @@ public final class MemberStore implements AutoCloseable {
             try (Caller client = machine.client()) {
                 GroupMembers members = members(config, client);
                 CatchUp catchUp = new CatchUp(config.identity(), store, machine);
-
+new FetchedLog(store, config.configDir()).begin();
                 store.follow();
                 store.start();
                 catchUp.run(

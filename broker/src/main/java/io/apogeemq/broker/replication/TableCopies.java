@@ -2,8 +2,9 @@ package io.apogeemq.broker.replication;
 
 import io.apogeemq.broker.delay.TimerProgress;
 import io.apogeemq.broker.group.GroupConfigs;
-import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.offset.OffsetTable;
 import io.apogeemq.broker.persist.JsonTable;
+import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
@@ -11,6 +12,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
@@ -32,7 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies topics, groups and progress from the master, about once a second.
+ * Keeps the tables of a slave up to date. It fetches all of them at each connection, and then replays the journal. Once a second it
+ * asks for the progress of deliveries, and passes on commits. A master without the journal is asked for its changed tables instead.
  *
  * <p>The tables describe the log up to some offset. They are applied when this replica has flushed
  * and dispatched the log up to there, so that none of them is ever ahead of the log: an offset
@@ -54,15 +57,20 @@ public final class TableCopies implements AutoCloseable {
     /** Large tables are copied less often: each byte is worth so long a pause. */
     private static final long NANOS_PER_BYTE = 500;
 
-    /** RocketMQ's master tells the progress of its timers apart from the tables. */
-    private record Fetched(ReplicaTables tables, Optional<byte[]> timers) {}
+    /**
+     * @param timers their progress, which RocketMQ's master tells apart from the tables
+     * @param snapshot of the journal's tables
+     */
+    private record Fetched(
+            ReplicaTables tables, Optional<byte[]> timers, Optional<JsonObject> snapshot) {}
 
     private final MessageStore store;
     private final Follower follower;
 
     private final TopicConfigs topics;
     private final GroupConfigs groups;
-    private final ConsumerOffsets offsets;
+    private final OffsetTable offsets;
+    private final StateJournal journal;
     private final JsonTable<DelayOffsetTable> delayFile;
     private final TimerProgress timers;
     private final StoreChanges changes;
@@ -75,6 +83,7 @@ public final class TableCopies implements AutoCloseable {
     private DataVersion offsetsVersion = DataVersion.NONE;
     private DataVersion delayVersion = DataVersion.NONE;
     private MasterLink copiedOver; // null: nothing was copied yet
+    private boolean hasMasterJournal;
     private long dueNanos;
     private boolean isFailing;
 
@@ -83,7 +92,8 @@ public final class TableCopies implements AutoCloseable {
             Follower follower,
             TopicConfigs topics,
             GroupConfigs groups,
-            ConsumerOffsets offsets,
+            OffsetTable offsets,
+            StateJournal journal,
             JsonTable<DelayOffsetTable> delayFile,
             TimerProgress timers,
             StoreChanges changes,
@@ -94,6 +104,7 @@ public final class TableCopies implements AutoCloseable {
         this.topics = topics;
         this.groups = groups;
         this.offsets = offsets;
+        this.journal = journal;
         this.delayFile = delayFile;
         this.delayOffsets =
                 delayFile
@@ -132,6 +143,11 @@ public final class TableCopies implements AutoCloseable {
             dueNanos = clock.nanoTime() + INTERVAL.toNanos();
             copy(link);
         }
+        try {
+            journal.replay();
+        } catch (UncheckedIOException e) { // the next turn continues there
+            store.failingTasks().failed(TASK, e);
+        }
         return LINK_CHECK.toNanos();
     }
 
@@ -142,12 +158,26 @@ public final class TableCopies implements AutoCloseable {
             store.retention().followMaster(tables.logStart());
             awaitLog(link, tables.logEnd());
             apply(tables);
+            fetched.snapshot().ifPresent(journal::install);
+            journal.replay();
+            if (link != copiedOver || tables.topics().isPresent() || tables.groups().isPresent()) {
+                journal.save(); // no replay would bring these back
+            }
             if (fetched.timers().isPresent()) {
                 timers.copy(fetched.timers().get(), tables.logEnd());
             }
             timers.copy(tables.timers(), tables.logEnd());
             changes.caughtUp();
             copiedOver = link;
+            if (hasMasterJournal) {
+                offsets.forward(
+                        commits ->
+                                link.calls(TIMEOUT)
+                                        .body(
+                                                link.master().address(),
+                                                RequestCode.FORWARD_COMMITS,
+                                                commits.toJson()));
+            }
             isFailing = false;
             store.failingTasks().succeeded(TASK);
         } catch (IOException | RuntimeException e) {
@@ -168,6 +198,21 @@ public final class TableCopies implements AutoCloseable {
     }
 
     private Fetched fetch(MasterLink link) throws IOException {
+        boolean isFirst = link != copiedOver;
+        Optional<JsonObject> state =
+                isFirst || hasMasterJournal
+                        ? StateTransfer.fetch(link.calls(TIMEOUT), link.master().address(), isFirst)
+                        : Optional.empty();
+        hasMasterJournal = state.isPresent();
+        return hasMasterJournal
+                ? new Fetched(
+                        ReplicaTables.read(state.get().requireObject("progress")),
+                        Optional.empty(),
+                        state.filter(it -> isFirst).map(it -> it.requireObject("tables")))
+                : poll(link);
+    }
+
+    private Fetched poll(MasterLink link) throws IOException {
         TableVersions known =
                 link == copiedOver
                         ? new TableVersions(
@@ -193,14 +238,17 @@ public final class TableCopies implements AutoCloseable {
                 PeerTables peer = new PeerTables(calls);
                 // First: the deliveries that it counts lie below the log end of the tables.
                 Optional<byte[]> timerProgress = peer.timerProgress(master);
-                return new Fetched(peer.fetch(master, known), timerProgress);
+                return new Fetched(peer.fetch(master, known), timerProgress, Optional.empty());
             }
             if (response.code() != ResponseCode.SUCCESS) {
                 throw new IllegalStateException(
                         "master '" + master + "' answers: " + response.remark());
             }
             dueNanos += response.receivedBytes() * NANOS_PER_BYTE;
-            return new Fetched(ReplicaTables.fromJson(response.bodyBytes()), Optional.empty());
+            return new Fetched(
+                    ReplicaTables.fromJson(response.bodyBytes()),
+                    Optional.empty(),
+                    Optional.empty());
         } finally {
             response.release();
         }
@@ -228,6 +276,9 @@ public final class TableCopies implements AutoCloseable {
                                 store.deleteTopicBelow(topic, below);
                             }
                         });
+        if (!hasMasterJournal) {
+            journal.replay(); // what an earlier master has recorded is older than these tables
+        }
         tables.topics().ifPresent(topics::replaceAll);
         tables.groups().ifPresent(groups::replaceAll);
         tables.consumerOffsets()
@@ -239,7 +290,9 @@ public final class TableCopies implements AutoCloseable {
         tables.delayOffsets()
                 .ifPresent(
                         table -> {
-                            delayFile.write(table);
+                            if (!table.equals(delayOffsets)) {
+                                delayFile.write(table);
+                            }
                             delayOffsets = table;
                             delayVersion = table.dataVersion();
                         });

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * Creates topics on first send, from the template named by the producer. Source: broker spec,
  * "Topics" section 5.
  *
- * <p>Threads: {@link #plan} on any thread; {@link #create} writes a file, so admin threads only.
+ * <p>Threads: {@link #plan} on any thread; {@link #create} takes the lock of the journal, so admin threads only.
  */
 public final class AutoCreate {
     private static final Logger log = LoggerFactory.getLogger(AutoCreate.class);

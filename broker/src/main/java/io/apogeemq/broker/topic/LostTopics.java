@@ -6,6 +6,7 @@ import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,8 +21,9 @@ final class LostTopics {
 
     private LostTopics() {}
 
-    /** The topics that have queues, but are not configured. */
-    static List<TopicConfig> of(MessageStore store, TopicConfigs configured) {
+    /** The topics that have queues, but are neither configured nor deleted. */
+    static List<TopicConfig> of(
+            MessageStore store, TopicConfigs configured, Predicate<String> isDeleted) {
         List<TopicConfig> topics = new ArrayList<>();
         store.queueCounts()
                 .forEach(
@@ -30,7 +32,9 @@ final class LostTopics {
                                     !TopicName.isSystem(topic)
                                             && !topic.startsWith(LIGHT_QUEUE_PREFIX)
                                             && TopicName.problem(topic).isEmpty();
-                            if (isOrdinary && configured.find(topic).isEmpty()) {
+                            if (isOrdinary
+                                    && configured.find(topic).isEmpty()
+                                    && !isDeleted.test(topic)) {
                                 topics.add(
                                         TopicConfig.of(
                                                 topic, queues, queues, QueuePermission.READ_WRITE));

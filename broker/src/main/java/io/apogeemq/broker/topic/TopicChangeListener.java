@@ -3,7 +3,7 @@ package io.apogeemq.broker.topic;
 import io.apogeemq.common.topic.TopicConfig;
 import java.util.List;
 
-/** Notified of topic changes after they are durable, on the thread that made them. */
+/** Notified of topic changes as they are applied, under the lock of the journal: must not wait. */
 public interface TopicChangeListener {
     /** Topics were created or changed. */
     void onChanged(List<TopicConfig> topics);

@@ -1,61 +1,54 @@
 package io.apogeemq.broker.topic;
 
-import io.apogeemq.broker.persist.JsonTable;
+import io.apogeemq.broker.state.StateEntry;
+import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.broker.state.StateTable;
 import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.common.error.MqException;
-import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
 
 /**
  * The topics of this broker and the version of the table; stored in {@code config/topics.json}.
  *
- * <p>A change is durable before it is visible. Source: broker spec, "Topics"; store spec,
+ * <p>An entry of the journal has the name of a topic and its settings as JSON. Source: broker spec, "Topics"; store spec,
  * "Directory layout" section 3.
  *
- * <p>Threads: any thread looks up without a lock. {@code changeLock} serialises changes and is held
- * while the file is written, so they come from admin threads only. Listeners are called without it.
+ * <p>Threads: any thread looks up without a lock. Changes come from admin threads, under the lock of the journal.
  *
- * <p>Errors: {@link MqException} (fault) if a change can't be written; it does not happen then.
+ * <p>Errors: {@link RequestRefused} if a change can't be appended; it does not happen then.
  */
-public final class TopicConfigs {
+public final class TopicConfigs implements StateTable {
+    private static final String NAME = "topics";
+
     private final ConcurrentHashMap<String, TopicConfig> topics = new ConcurrentHashMap<>();
-    private final JsonTable<TopicConfigTable> file;
+    private final StateJournal journal;
     private final Clock clock;
     private final List<TopicChangeListener> listeners = new CopyOnWriteArrayList<>();
-    private final ReentrantLock changeLock = new ReentrantLock();
-    private final boolean wasComplete;
-    private volatile DataVersion version; // written under changeLock
+    private final List<TopicDependent> dependents = new CopyOnWriteArrayList<>();
+    private volatile boolean wasComplete;
+    private volatile DataVersion version = DataVersion.NONE; // written after the topics
 
-    private TopicConfigs(JsonTable<TopicConfigTable> file, TopicConfigTable loaded, Clock clock) {
-        this.file = file;
+    private TopicConfigs(StateJournal journal, Clock clock) {
+        this.journal = journal;
         this.clock = clock;
-        this.version = loaded.dataVersion();
-        this.wasComplete = file.wasNewest();
-        topics.putAll(loaded.topics());
     }
 
-    /** Reads {@code topics.json} in the directory; see {@link #wasComplete}. */
-    public static TopicConfigs open(DurableFiles files, Path configDir, Clock clock) {
-        JsonTable<TopicConfigTable> file =
-                new JsonTable<>(files, configDir.resolve("topics.json"), TopicConfigTable::read);
-        TopicConfigTable loaded =
-                file.loadIfReadable().orElse(TopicConfigTable.of(DataVersion.NONE, List.of()));
-        return new TopicConfigs(file, loaded, clock);
+    /** Loads the table; see {@link #wasComplete}. */
+    public static TopicConfigs open(StateJournal journal, Clock clock) {
+        return journal.open(new TopicConfigs(journal, clock));
     }
 
     /**
@@ -79,14 +72,9 @@ public final class TopicConfigs {
                 : Math.max(1, Math.min(found.readQueueNums(), found.writeQueueNums()));
     }
 
-    /** All topics with the version of the table. */
+    /** All topics, at least as new as the version that comes with them. */
     public TopicConfigTable table() {
-        changeLock.lock();
-        try {
-            return TopicConfigTable.of(version, new TreeMap<>(topics).values());
-        } finally {
-            changeLock.unlock();
-        }
+        return TopicConfigTable.of(version, new TreeMap<>(topics).values());
     }
 
     /** The version of the table. */
@@ -108,47 +96,69 @@ public final class TopicConfigs {
         listeners.clear();
     }
 
-    /** Creates or updates a topic; true if that changed something. */
-    public boolean createOrUpdate(TopicConfig topic) {
-        return createOrUpdateAll(List.of(topic));
+    public void addDependent(TopicDependent dependent) {
+        dependents.add(dependent);
     }
 
-    /** The same for several topics with one write. */
-    public boolean createOrUpdateAll(Collection<TopicConfig> wanted) {
-        return change(
-                table -> {
-                    wanted.forEach(topic -> table.put(topic.topicName(), topic));
-                    return table;
-                });
+    /** Whether this broker changes topics itself, as a master. */
+    public boolean isChangeable() {
+        return journal.isLeading();
+    }
+
+    /** Creates or updates a topic. */
+    public void createOrUpdate(TopicConfig topic) {
+        createOrUpdateAll(List.of(topic));
+    }
+
+    /** The same for several topics, all or none. */
+    public void createOrUpdateAll(Collection<TopicConfig> wanted) {
+        journal.change(() -> entriesFor(wanted));
     }
 
     /** Creates a topic; false if it exists. */
     public boolean createIfAbsent(TopicConfig topic) {
-        return !topics.containsKey(topic.topicName())
-                && change(
-                        table -> {
-                            table.putIfAbsent(topic.topicName(), topic);
-                            return table;
-                        });
+        String name = topic.topicName();
+        return !topics.containsKey(name)
+                && journal.change(
+                        () -> topics.containsKey(name) ? List.of() : entriesFor(List.of(topic)));
     }
 
-    /** Removes a topic; false if it does not exist. */
-    public boolean delete(String topic) {
-        return deleteAll(List.of(topic));
+    /** Removes topics without messages; for others see {@link TopicDeletions}. */
+    public void deleteAll(Collection<String> unwanted) {
+        journal.change(() -> entriesForDeleted(unwanted));
     }
 
-    /** The same for several topics with one write. */
-    public boolean deleteAll(Collection<String> unwanted) {
-        return change(
-                table -> {
-                    unwanted.forEach(table::remove);
-                    return table;
-                });
+    private List<StateEntry> entriesFor(Collection<TopicConfig> wanted) {
+        List<StateEntry> entries = new ArrayList<>();
+        for (TopicConfig topic : wanted) {
+            entries.add(new StateEntry(NAME, topic.topicName(), TopicConfigJson.toJson(topic)));
+            dependents.forEach(it -> entries.addAll(it.entriesFor(topic)));
+        }
+        return entries;
     }
 
-    /** Takes over all topics of a master, with the version of its table. */
+    List<StateEntry> entriesForDeleted(Collection<String> unwanted) {
+        List<StateEntry> entries = new ArrayList<>();
+        for (String topic : unwanted) {
+            entries.add(StateEntry.removal(NAME, topic));
+            dependents.forEach(it -> entries.addAll(it.entriesForDeleted(topic)));
+        }
+        return entries;
+    }
+
+    /** Adds topics before a role begins, without a record; existing ones keep their settings. */
+    public void addMissing(Collection<TopicConfig> wanted) {
+        List<TopicConfig> missing =
+                wanted.stream().filter(it -> !topics.containsKey(it.topicName())).toList();
+        if (!missing.isEmpty()) {
+            journal.changeLocally(this, () -> update(missing, List.of()));
+            journal.save();
+        }
+    }
+
+    /** Takes over all topics of a master without the journal, with the version of its table. */
     public void replaceAll(TopicConfigTable table) {
-        change(before -> new TreeMap<>(table.topics()), Optional.of(table.dataVersion()));
+        journal.changeLocally(this, () -> replace(table));
     }
 
     /**
@@ -165,49 +175,84 @@ public final class TopicConfigs {
      * @param epoch of the master
      */
     public void renewVersion(long epoch) {
-        changeLock.lock();
-        try {
-            DataVersion next = version.next(epoch, clock.millis());
-            file.write(fileForm(next, new TreeMap<>(topics)));
-            version = next;
-        } finally {
-            changeLock.unlock();
-        }
+        journal.changeLocally(this, () -> nextVersion(epoch));
     }
 
-    private boolean change(UnaryOperator<Map<String, TopicConfig>> edit) {
-        return change(edit, Optional.empty());
+    private void nextVersion(long epoch) {
+        DataVersion last = version;
+        version = last.next(epoch, clock.millis());
     }
 
-    /** @param adopted version of the changed table; by default the next one */
-    private boolean change(
-            UnaryOperator<Map<String, TopicConfig>> edit, Optional<DataVersion> adopted) {
+    // ---- the journal's side
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public String fileName() {
+        return "topics.json";
+    }
+
+    @Override
+    public boolean canBeRebuilt() {
+        return true;
+    }
+
+    @Override
+    public void loaded(boolean isComplete) {
+        wasComplete = isComplete;
+    }
+
+    @Override
+    public void apply(List<StateEntry> entries, long endOffset) {
+        update(
+                entries.stream()
+                        .filter(it -> !it.isRemoval())
+                        .map(it -> TopicConfigJson.fromJson(it.value()))
+                        .toList(),
+                entries.stream().filter(StateEntry::isRemoval).map(StateEntry::key).toList());
+    }
+
+    @Override
+    public Consumer<JsonOut> snapshot() {
+        DataVersion now = version;
+        List<TopicConfig> all = List.copyOf(topics.values());
+        return out -> {
+            out.member("dataVersion", now).name(TopicConfigTable.TOPICS).beginObject();
+            all.stream()
+                    .sorted(Comparator.comparing(TopicConfig::topicName))
+                    .forEach(topic -> out.member(topic.topicName(), TopicConfigJson.body(topic)));
+            out.endObject();
+        };
+    }
+
+    @Override
+    public void restore(JsonObject snapshot) {
+        replace(TopicConfigTable.read(snapshot));
+    }
+
+    private void replace(TopicConfigTable table) {
+        update(
+                table.topics().values(),
+                topics.keySet().stream()
+                        .filter(name -> !table.topics().containsKey(name))
+                        .toList());
+        version = table.dataVersion();
+    }
+
+    private void update(Collection<TopicConfig> wanted, List<String> unwanted) {
         List<TopicConfig> changed = new ArrayList<>();
-        List<String> deleted = new ArrayList<>();
-        changeLock.lock();
-        try {
-            Map<String, TopicConfig> after = edit.apply(new TreeMap<>(topics));
-            for (TopicConfig topic : after.values()) {
-                if (!topic.equals(topics.get(topic.topicName()))) {
-                    changed.add(topic);
-                }
+        for (TopicConfig topic : wanted) {
+            if (!topic.equals(topics.put(topic.topicName(), topic))) {
+                changed.add(topic);
             }
-            for (String name : topics.keySet()) {
-                if (!after.containsKey(name)) {
-                    deleted.add(name);
-                }
-            }
-            if (changed.isEmpty() && deleted.isEmpty() && adopted.isEmpty()) {
-                return false;
-            }
-            DataVersion next =
-                    adopted.orElseGet(() -> version.next(version.stateVersion(), clock.millis()));
-            file.write(fileForm(next, after));
-            changed.forEach(topic -> topics.put(topic.topicName(), topic));
-            deleted.forEach(topics::remove);
-            version = next;
-        } finally {
-            changeLock.unlock();
+        }
+        List<String> deleted = unwanted.stream().filter(topics::containsKey).toList();
+        deleted.forEach(topics::remove);
+        if (!changed.isEmpty() || !deleted.isEmpty()) {
+            nextVersion(version.stateVersion());
         }
         for (TopicChangeListener listener : listeners) {
             if (!changed.isEmpty()) {
@@ -215,19 +260,5 @@ public final class TopicConfigs {
             }
             deleted.forEach(listener::onDeleted);
         }
-        return true;
-    }
-
-    /** The format of RocketMQ's file. */
-    private static JsonBody fileForm(DataVersion version, Map<String, TopicConfig> topics) {
-        return out -> {
-            out.beginObject().member("dataVersion", version).name("topicConfigTable").beginObject();
-            topics.forEach(
-                    (name, topic) -> {
-                        out.name(name);
-                        TopicConfigJson.write(out, topic);
-                    });
-            out.endObject().endObject();
-        };
     }
 }

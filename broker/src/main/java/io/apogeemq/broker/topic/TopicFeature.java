@@ -12,6 +12,7 @@ import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_TOPIC;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_TOPIC_LIST;
 
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.store.MessageStore;
@@ -24,14 +25,16 @@ import java.util.function.Supplier;
 /** The topics of a broker. */
 public final class TopicFeature {
     private final TopicConfigs configs;
+    private final TopicDeletions deletions;
     private final SystemTopics system;
 
     /**
-     * @param isPromoted a slave gets messages before their topic, so some topics may be missing
+     * @param isPromoted a master without the journal sends messages before their topic, so some may be missing
      * @param registered completes when the name servers know the changes made so far
      */
     public TopicFeature(
             FeatureHost host,
+            StateFeature state,
             TopicRules rules,
             boolean isPromoted,
             StatsFeature stats,
@@ -42,20 +45,33 @@ public final class TopicFeature {
         if (before.isPresent()) {
             configs = before.get().configs;
             configs.dropListeners();
+            deletions = before.get().deletions;
         } else {
-            configs = TopicConfigs.open(store.smallFiles(), host.configDir(), host.clock());
+            configs = TopicConfigs.open(state.journal(), host.clock());
+            deletions = TopicDeletions.open(state.journal(), configs, store);
         }
-        if (isPromoted || (before.isEmpty() && !configs.wasComplete())) {
-            createMissing(LostTopics.of(store, configs));
+        if (before.isEmpty()
+                && (!configs.wasComplete() || !store.damage().skippedRanges().isEmpty())) {
+            configs.addMissing(LostTopics.of(store, configs, deletions::isPending));
+        } else if (isPromoted) {
+            configs.addMissing(
+                    LostTopics.of(
+                            store,
+                            configs,
+                            topic ->
+                                    deletions.isPending(topic) || store.wasDeletedAfter(topic, 0)));
         }
         if (isPromoted || before.isEmpty()) {
-            createMissing(system.initial(host.live().autoCreateTopics()));
+            configs.addMissing(system.initial(host.live().autoCreateTopics()));
         }
         onDeleted(stats.counters()::removeTopic);
 
         var topics =
                 new TopicProcessor(
                         configs,
+                        deletions,
+                        state.confirmations(),
+                        host.admin(),
                         system,
                         store,
                         stats.counters(),
@@ -90,11 +106,5 @@ public final class TopicFeature {
                         forget.accept(topic);
                     }
                 });
-    }
-
-    /** Existing topics keep their settings. */
-    private void createMissing(List<TopicConfig> wanted) {
-        configs.createOrUpdateAll(
-                wanted.stream().filter(it -> configs.find(it.topicName()).isEmpty()).toList());
     }
 }

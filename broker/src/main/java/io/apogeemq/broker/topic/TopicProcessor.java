@@ -1,5 +1,6 @@
 package io.apogeemq.broker.topic;
 
+import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.QueuePermission;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,13 +41,16 @@ import org.slf4j.LoggerFactory;
  * Handles topic requests: create and change (17, 18), delete (215), show (351, 21, 305, 202).
  * Source: wire spec, "Administration requests" section 2; broker spec, "Topics".
  *
- * <p>Threads: admin; changes write a file, statistics read the log.
+ * <p>Threads: admin; changes are answered when they are confirmed, statistics read the log.
  */
 public final class TopicProcessor {
     private static final Logger log = LoggerFactory.getLogger(TopicProcessor.class);
     private static final int MAX_QUEUES = AppendRequest.MAX_QUEUE_ID + 1;
 
     private final TopicConfigs topics;
+    private final TopicDeletions deletions;
+    private final Confirmations confirmations;
+    private final Executor admin;
     private final SystemTopics systemTopics;
     private final MessageStore store;
     private final BrokerStats stats;
@@ -58,12 +63,18 @@ public final class TopicProcessor {
      */
     public TopicProcessor(
             TopicConfigs topics,
+            TopicDeletions deletions,
+            Confirmations confirmations,
+            Executor admin,
             SystemTopics systemTopics,
             MessageStore store,
             BrokerStats stats,
             String brokerName,
             Supplier<CompletableFuture<Void>> routesUpdated) {
         this.topics = topics;
+        this.deletions = deletions;
+        this.confirmations = confirmations;
+        this.admin = admin;
         this.systemTopics = systemTopics;
         this.store = store;
         this.stats = stats;
@@ -84,9 +95,10 @@ public final class TopicProcessor {
                         header.topicSysFlag(),
                         header.order(),
                         Map.of());
+        confirmations.requireReplicas();
         topics.createOrUpdate(checked(wanted, TopicAttributes.parse(header.attributes())));
         log.info("topic set by an administrator topic={} config={}", wanted.topicName(), wanted);
-        succeedWhenRegistered(reply);
+        answerWhenRegistered(confirmations.confirm(), reply);
     }
 
     /** Handles UPDATE_AND_CREATE_TOPIC_LIST: all or nothing. */
@@ -95,15 +107,14 @@ public final class TopicProcessor {
         for (TopicConfig topic : TopicConfigList.fromJson(request.bodyBytes()).topicConfigList()) {
             wanted.add(checked(topic, topic.attributes()));
         }
+        confirmations.requireReplicas();
         topics.createOrUpdateAll(wanted);
         log.info("topics set by an administrator count={}", wanted.size());
-        succeedWhenRegistered(reply);
+        answerWhenRegistered(confirmations.confirm(), reply);
     }
 
-    private void succeedWhenRegistered(Reply reply) {
-        routesUpdated
-                .get()
-                .thenRun(() -> reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null)));
+    private void answerWhenRegistered(CompletableFuture<Optional<String>> outcome, Reply reply) {
+        Confirmations.answer(routesUpdated.get().thenCompose(done -> outcome), reply, new byte[0]);
     }
 
     /** Validates the topic and applies the changes of its attributes. */
@@ -161,27 +172,12 @@ public final class TopicProcessor {
     }
 
     /**
-     * Handles DELETE_TOPIC_IN_BROKER. Durably deletes the messages first: after a crash before the
-     * settings are deleted there is an empty topic, which can be deleted again. Messages sent in
-     * the meantime are deleted last.
-     */
+     * Handles DELETE_TOPIC_IN_BROKER. */
     public void delete(RemotingCommand request, Reply reply) {
         String topic = DeleteTopicRequestHeader.read(request.fields()).topic();
         requireNotReserved(topic);
-        if (topics.find(topic).isPresent()) {
-            deleteMessages(topic);
-            topics.delete(topic);
-            deleteMessages(topic);
-        } else {
-            store.deleteTopic(topic).join();
-        }
-        succeedWhenRegistered(reply);
-    }
-
-    /** Also of a topic without queues: messages may wait for it in internal topics. */
-    private void deleteMessages(String topic) {
-        store.deleteTopic(topic).join();
-        store.deleteTopicBelow(topic, store.offsets().max()).join();
+        confirmations.requireReplicas();
+        answerWhenRegistered(deletions.delete(topic, confirmations, admin), reply);
     }
 
     /** Handles GET_TOPIC_CONFIG. */

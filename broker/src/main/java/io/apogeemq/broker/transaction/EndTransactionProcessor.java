@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>The first decision counts. The same one again succeeds without effect, another one is refused.
  * How a transaction ended before the last start is looked up with the index of keys; without one,
  * either decision succeeds then. A commit is answered when its message is as safe as one that was
- * sent, or when that takes too long.
+ * sent, a rollback when its op record is, or when that takes too long.
  *
  * <p>Threads: the io thread; if the disk may have to be read, the cold-read executor.
  */
@@ -36,6 +36,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
     private final HalfMessages halves;
     private final HalfReader reader;
     private final HalfEnding ending;
+    private final OpRecords opRecords;
     private final AckPolicy ackPolicy;
     private final BrokerStats stats;
     private final Executor coldRead;
@@ -46,6 +47,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
             HalfMessages halves,
             HalfReader reader,
             HalfEnding ending,
+            OpRecords opRecords,
             AckPolicy ackPolicy,
             BrokerStats stats,
             Executor coldRead,
@@ -54,6 +56,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
         this.halves = halves;
         this.reader = reader;
         this.ending = ending;
+        this.opRecords = opRecords;
         this.ackPolicy = ackPolicy;
         this.stats = stats;
         this.coldRead = coldRead;
@@ -103,7 +106,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
                 commit(header, half, reply, isStaged);
             } else if (decision == EndTransactionRequestHeader.ROLLBACK) {
                 HalfState state = ending.rollBack(header.tranStateTableOffset());
-                answer(header, half, reply, state, HalfState.ROLLED_BACK);
+                answer(header, half, reply, state, HalfState.ROLLED_BACK, isStaged);
             } else {
                 throw new RequestRefused(
                         ResponseCode.INVALID_PARAMETER,
@@ -179,7 +182,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
             }
             stats.sent(copy.topic(), 1, receipt.recordBytes());
         }
-        answer(header, half, reply, state, HalfState.COMMITTED);
+        answer(header, half, reply, state, HalfState.COMMITTED, isStaged);
     }
 
     /**
@@ -191,11 +194,16 @@ public final class EndTransactionProcessor implements RequestProcessor {
             HalfRecord half,
             Reply reply,
             HalfState known,
-            HalfState wanted) {
+            HalfState wanted,
+            boolean isStaged) {
         HalfState before = known == HalfState.ENDED ? reader.howEnded(half) : known;
         if (before == HalfState.OPEN || before == wanted || before == HalfState.ENDED) {
-            long copiesTo = wanted == HalfState.COMMITTED ? halves.copiesTo() : 0;
-            ackPolicy.acknowledge(copiesTo, true, reply, AckPolicy.Answers.PLAIN);
+            if (wanted == HalfState.ROLLED_BACK && reply.isWanted()) {
+                answerRollback(
+                        opRecords.recordRollback(header.tranStateTableOffset(), isStaged), reply);
+            } else {
+                ackPolicy.acknowledge(halves.copiesTo(), true, reply, AckPolicy.Answers.PLAIN);
+            }
             return;
         }
         switch (before) {
@@ -226,6 +234,16 @@ public final class EndTransactionProcessor implements RequestProcessor {
                             reply,
                             ResponseCode.ILLEGAL_OPERATION,
                             "the transaction has already ended otherwise: " + before);
+        }
+    }
+
+    private void answerRollback(AppendReceipt op, Reply reply) {
+        if (op.isStored()) {
+            ackPolicy.acknowledge(op.endOffset(), true, reply, AckPolicy.Answers.PLAIN);
+        } else {
+            reply.send(
+                    AckPolicy.Answers.PLAIN.inDoubt(
+                            ResponseCode.SERVICE_NOT_AVAILABLE, op.detail()));
         }
     }
 

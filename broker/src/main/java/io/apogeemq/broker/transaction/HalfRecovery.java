@@ -77,9 +77,13 @@ final class HalfRecovery {
     private void apply(MappedSlice slice) {
         for (SourceRecord record : SourceRecord.allOf(slice)) {
             long last = HalfMessages.NONE;
-            for (String number : body(record).split(",")) {
+            String[] numbers = body(record).split(",");
+            for (String number : numbers) {
                 try {
                     long half = Long.parseLong(number.strip());
+                    if (numbers.length == 1 && isLaterThan(record, half)) {
+                        continue;
+                    }
                     halves.setEnded(half);
                     last = Math.max(last, half);
                 } catch (NumberFormatException e) {
@@ -91,6 +95,13 @@ final class HalfRecovery {
             }
             opRecords.found(record.queueOffset(), last);
         }
+    }
+
+    /** A power cut can keep the record of a rollback and lose its half message, whose offset another one gets. */
+    private boolean isLaterThan(SourceRecord op, long half) {
+        long physicalOffset =
+                halves.isOpen(half) ? store.physicalOffset(TopicName.TRANSACTION_HALF, 0, half) : 0;
+        return physicalOffset > op.physicalOffset() && physicalOffset != Long.MAX_VALUE;
     }
 
     private static String body(SourceRecord record) {

@@ -59,6 +59,9 @@ final class OpRecords implements TimedWork, AutoCloseable {
 
     private HalfMessages.Ended batch; // waits until its copies are flushed; null: none
     private int recorded; // half messages of the batch that are in op records
+    private long
+            batchOpsFrom; // queue offset; no op record below it names a half message of the batch
+    private long laterOpsFrom; // the same for those that ended later
     private long nextOp; // queue offset of the next op record
 
     /** An op record and the last half message that it names. */
@@ -87,6 +90,8 @@ final class OpRecords implements TimedWork, AutoCloseable {
     public long run() {
         boolean isDone = batch == null || (isFlushed(batch.copiesTo()) && record());
         if (isDone) {
+            batchOpsFrom = laterOpsFrom;
+            laterOpsFrom = store.nextOffset(TopicName.TRANSACTION_OP, 0);
             HalfMessages.Ended ended = halves.takeEnded(store.offsets().max());
             batch = ended.queueOffsets().length == 0 ? null : ended;
             recorded = 0;
@@ -94,6 +99,31 @@ final class OpRecords implements TimedWork, AutoCloseable {
         saveProgress();
         boolean isIdle = batch == null && !halves.hasEnded();
         return isIdle ? UNTIL_WOKEN : INTERVAL_MILLIS;
+    }
+
+    /**
+     * Records a rollback ahead of its batch, so that the answer can wait for it. Any thread.
+     *
+     * @param isStaged whether the caller's thread publishes the record
+     */
+    AppendReceipt recordRollback(long queueOffset, boolean isStaged) {
+        AppendReceipt stored = new AppendReceipt();
+        AppendRequest request = request(queueOffset + ",");
+        if (isStaged) {
+            store.stage(request, stored);
+        } else {
+            store.append(request, stored);
+        }
+        return stored;
+    }
+
+    private AppendRequest request(String body) {
+        return AppendRequest.internal(
+                TopicName.TRANSACTION_OP,
+                storeHost,
+                store.now(),
+                body.getBytes(StandardCharsets.US_ASCII),
+                PROPERTIES);
     }
 
     private boolean isFlushed(long physicalOffset) {
@@ -111,14 +141,7 @@ final class OpRecords implements TimedWork, AutoCloseable {
                 body.append(ended[next]).append(',');
                 last = Math.max(last, ended[next++]);
             }
-            store.append(
-                    AppendRequest.internal(
-                            TopicName.TRANSACTION_OP,
-                            storeHost,
-                            store.now(),
-                            body.toString().getBytes(StandardCharsets.US_ASCII),
-                            PROPERTIES),
-                    receipt);
+            store.append(request(body.toString()), receipt);
             if (!receipt.isStored()) {
                 return false;
             }
@@ -138,6 +161,7 @@ final class OpRecords implements TimedWork, AutoCloseable {
             needed.remove();
         }
         long op = needed.isEmpty() ? nextOp : needed.peek().queueOffset();
+        op = Math.min(op, batch == null ? laterOpsFrom : batchOpsFrom);
         // In this order: with the op offset ahead, RocketMQ would ask again for ended messages.
         save(TopicName.TRANSACTION_HALF, half);
         save(TopicName.TRANSACTION_OP, op);

@@ -87,6 +87,7 @@ public final class Transactions implements Deliveries.Guest {
                         halves,
                         reader,
                         ending,
+                        opRecords,
                         broker.ackPolicy,
                         broker.stats,
                         broker.coldRead,

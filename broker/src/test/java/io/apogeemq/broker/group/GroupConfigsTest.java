@@ -7,20 +7,34 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.broker.state.JournalFixture;
 import io.apogeemq.common.concurrent.ManualClock;
-import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
-import io.apogeemq.common.io.DurableFiles;
+import io.apogeemq.remoting.server.RequestRefused;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class GroupConfigsTest {
     @TempDir Path directory;
+    private JournalFixture journals;
+
+    @BeforeEach
+    void openStore() {
+        journals = new JournalFixture(directory);
+    }
+
+    @AfterEach
+    void closeStore() {
+        journals.close();
+    }
+
     private final ManualClock clock = new ManualClock();
     private boolean autoCreates = true;
 
@@ -39,10 +53,11 @@ class GroupConfigsTest {
         assertEquals("G", groups.findOrCreate("G").groupName());
         groups.findOrCreate("other");
 
-        groups.saveUsed(group -> false);
+        groups.tick();
         assertNull(open().findOrNull("G"));
 
-        groups.saveUsed("G"::equals);
+        groups.saveThoseWith("G"::equals);
+        groups.tick();
         assertNotNull(open().findOrNull("G"));
         assertNull(open().findOrNull("other"));
     }
@@ -54,7 +69,8 @@ class GroupConfigsTest {
         groups.findOrCreate("saved");
         groups.findOrCreate("wanted");
         groups.findOrCreate("unused");
-        groups.saveUsed("saved"::equals);
+        groups.saveThoseWith("saved"::equals);
+        groups.tick();
         groups.put(SubscriptionGroupConfig.named("wanted"));
 
         assertEquals(List.of(), groups.removeUnused("connected"::equals));
@@ -77,7 +93,6 @@ class GroupConfigsTest {
 
         clock.advance(GroupConfigs.UNUSED_TIME);
         groups.removeUnused("broadcasting"::equals);
-        groups.saveUsed(group -> false);
 
         assertNotNull(open().findOrNull("broadcasting"));
     }
@@ -127,8 +142,8 @@ class GroupConfigsTest {
         GroupConfigs groups = open();
         groups.put(SubscriptionGroupConfig.named("G"));
 
-        assertTrue(groups.remove("G"));
-        assertFalse(groups.remove("G"));
+        assertTrue(groups.remove("G", List.of()));
+        assertFalse(groups.remove("G", List.of()));
 
         assertNull(open().findOrNull("G"));
     }
@@ -157,18 +172,17 @@ class GroupConfigsTest {
     }
 
     @Test
-    void doesNotChangeAGroupThatCouldNotBeWritten() throws IOException {
+    void doesNotChangeAGroupThatCouldNotBeWritten() {
         GroupConfigs groups = open();
-        Files.createDirectories(
-                directory.resolve("subscriptionGroup.json.tmp")); // blocks the write
+        journals.close();
 
-        assertThrows(MqException.class, () -> groups.put(SubscriptionGroupConfig.named("G")));
+        assertThrows(RequestRefused.class, () -> groups.put(SubscriptionGroupConfig.named("G")));
 
         assertNull(groups.findOrNull("G"));
     }
 
     private GroupConfigs open() {
-        return GroupConfigs.open(DurableFiles.onDisk(), directory, () -> autoCreates, clock);
+        return GroupConfigs.open(journals.restart(), () -> autoCreates, clock);
     }
 
     private Path file() {

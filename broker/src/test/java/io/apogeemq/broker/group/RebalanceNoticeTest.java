@@ -2,17 +2,18 @@ package io.apogeemq.broker.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.broker.state.JournalFixture;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
-import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,13 @@ class RebalanceNoticeTest {
             List.of(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED);
 
     @TempDir Path directory;
+    private JournalFixture journals;
+
+    @AfterEach
+    void closeStore() {
+        journals.close();
+    }
+
     private final FakeConnection member = new FakeConnection();
     private GroupConfigs configs;
     private ConsumerGroups groups;
@@ -30,7 +38,8 @@ class RebalanceNoticeTest {
     @BeforeEach
     void begin() {
         ManualClock clock = new ManualClock();
-        configs = GroupConfigs.open(DurableFiles.onDisk(), directory, () -> true, clock);
+        journals = new JournalFixture(directory);
+        configs = GroupConfigs.open(journals.restart(), () -> true, clock);
         groups =
                 new ConsumerGroups(
                         Duration.ofSeconds(120),

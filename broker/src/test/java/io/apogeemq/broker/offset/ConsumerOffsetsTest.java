@@ -125,6 +125,7 @@ class ConsumerOffsetsTest {
                         DataVersion.NONE,
                         Map.of("T@G", new TreeMap<>(Map.of(0, END + 224, 1, 3L, 2, -5L))),
                         Set.of()),
+                Map.of(),
                 corrections);
 
         assertEquals(List.of(new OffsetCorrection("G", "T", 0, END + 224, END)), corrections);
@@ -209,7 +210,10 @@ class ConsumerOffsetsTest {
         }
 
         ConsumerOffsets read = new ConsumerOffsets((topic, queueId) -> END);
-        read.restore(ConsumerOffsetTable.fromJson(offsets.snapshot().toJson()), new ArrayList<>());
+        read.restore(
+                ConsumerOffsetTable.fromJson(offsets.snapshot().toJson()),
+                Map.of(),
+                new ArrayList<>());
 
         assertEquals(offsets.snapshot().offsetTable(), read.snapshot().offsetTable());
     }

@@ -36,6 +36,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Timeout;
@@ -107,7 +108,7 @@ class PowerCutConsumersTest {
             store = MessageStore.open(CONFIG, ArrivalListener.NONE, clock, disk, loops).start();
             offsets = new ConsumerOffsets(store::nextOffset);
             if (savedOffsets != null) {
-                offsets.restore(savedOffsets, new ArrayList<>());
+                offsets.restore(savedOffsets, Map.of(), new ArrayList<>());
             }
             savedOffsets = offsets.snapshot();
             ConsumerGroups noHeartbeats =

@@ -7,6 +7,7 @@ import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.copy.MessageCopier;
 import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.state.JournalFixture;
 import io.apogeemq.broker.topic.SystemTopics;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.ManualClock;
@@ -98,7 +99,9 @@ class RedrivePowerCutTest {
         private void start() {
             loops = new ManualLoops(clock);
             store = MessageStore.open(config, ArrivalListener.NONE, clock, disk, loops).start();
-            TopicConfigs topics = TopicConfigs.open(disk, Path.of("/config"), clock);
+            TopicConfigs topics =
+                    TopicConfigs.open(
+                            JournalFixture.leading(store, Path.of("/config"), clock), clock);
             for (String topic : List.of("T", "%DLQ%G", "%DLQ%H")) {
                 topics.createIfAbsent(TopicConfig.of(topic, 1, 1, 6));
             }

@@ -5,9 +5,10 @@ import static org.awaitility.Awaitility.await;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.state.JournalFixture;
+import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -25,20 +26,34 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class NamesrvLinkTest {
+    private JournalFixture journals;
+
+    @BeforeEach
+    void openStore(@TempDir Path directory) {
+        journals = new JournalFixture(directory);
+    }
+
+    @AfterEach
+    void closeStore() {
+        journals.close();
+    }
+
     private static final Duration SOON = Duration.ofMillis(5);
 
     /** All topics, for which there is too little memory the first time. */
     private static final class LargeBody extends RegistrationBody {
         private boolean hasFailed;
 
-        LargeBody(BrokerConfig config, Path directory) {
+        LargeBody(BrokerConfig config, StateJournal journal) {
             super(
                     config.identity().brokerName(),
-                    TopicConfigs.open(DurableFiles.onDisk(), directory, Clock.SYSTEM),
+                    TopicConfigs.open(journal, Clock.SYSTEM),
                     new LiveConfig(config.values(), Optional.empty(), Clock.SYSTEM),
                     1);
         }
@@ -71,7 +86,7 @@ class NamesrvLinkTest {
                                     Duration.ofSeconds(10),
                                     SOON,
                                     SOON),
-                            new LargeBody(config, directory),
+                            new LargeBody(config, journals.restart()),
                             client,
                             scheduler);
 

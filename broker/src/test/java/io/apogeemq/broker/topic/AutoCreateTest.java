@@ -6,25 +6,34 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.state.JournalFixture;
 import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicFilterType;
 import io.apogeemq.remoting.server.RequestRefused;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AutoCreateTest {
     @TempDir Path directory;
+    private JournalFixture journals;
+
+    @AfterEach
+    void closeStore() {
+        journals.close();
+    }
+
     private TopicConfigs topics;
 
     @BeforeEach
     void start() {
-        topics = TopicConfigs.open(DurableFiles.onDisk(), directory, Clock.SYSTEM);
+        journals = new JournalFixture(directory);
+        topics = TopicConfigs.open(journals.restart(), Clock.SYSTEM);
         topics.createOrUpdateAll(
                 List.of(
                         TopicConfig.of("TBW102", 8, 8, 7),

@@ -5,25 +5,42 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.broker.state.JournalFixture;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.error.MqException;
-import io.apogeemq.common.io.DurableFiles;
-import io.apogeemq.common.io.ForbiddenFile;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.store.RefusingFiles;
+import io.apogeemq.store.file.StoreFile;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TopicConfigsTest {
     @TempDir Path directory;
+    private JournalFixture journals;
+
+    @BeforeEach
+    void openStore() {
+        journals = new JournalFixture(directory);
+    }
+
+    @AfterEach
+    void closeStore() {
+        journals.close();
+    }
 
     private TopicConfigs open() {
-        return TopicConfigs.open(DurableFiles.onDisk(), directory, Clock.SYSTEM);
+        return TopicConfigs.open(journals.restart(), Clock.SYSTEM);
     }
 
     @Test
@@ -35,6 +52,7 @@ class TopicConfigsTest {
                         .withAttributes(Map.of("message.type", "FIFO"));
 
         topics.createOrUpdate(topic);
+        journals.latest().save();
 
         TopicConfigs again = open();
         assertEquals(topic, again.find("T").orElseThrow());
@@ -45,15 +63,15 @@ class TopicConfigsTest {
     void changesItsVersionWithEveryRealChangeOnly() {
         TopicConfigs topics = open();
 
-        assertTrue(topics.createOrUpdate(TopicConfig.of("T", 1, 1, 6)));
+        topics.createOrUpdate(TopicConfig.of("T", 1, 1, 6));
         long counter = topics.version().counter();
 
-        assertFalse(topics.createOrUpdate(TopicConfig.of("T", 1, 1, 6)));
+        topics.createOrUpdate(TopicConfig.of("T", 1, 1, 6));
         assertEquals(counter, topics.version().counter());
-        assertTrue(topics.createOrUpdate(TopicConfig.of("T", 2, 1, 6)));
+        topics.createOrUpdate(TopicConfig.of("T", 2, 1, 6));
         assertEquals(counter + 1, topics.version().counter());
-        assertTrue(topics.delete("T"));
-        assertFalse(topics.delete("T"));
+        topics.deleteAll(List.of("T"));
+        topics.deleteAll(List.of("T"));
         assertEquals(counter + 2, topics.version().counter());
     }
 
@@ -81,11 +99,14 @@ class TopicConfigsTest {
     void fallsBackToThePreviousFileAndReportsWhenNeitherIsReadable() throws IOException {
         TopicConfigs topics = open();
         topics.createOrUpdate(TopicConfig.of("First", 1, 1, 6));
+        journals.latest().save();
         topics.createOrUpdate(TopicConfig.of("Second", 1, 1, 6));
+        journals.latest().save();
         Path file = directory.resolve("topics.json");
 
         Files.writeString(file, "{\"dataVersion\":{");
-        assertTrue(open().find("First").isPresent());
+        assertEquals(Set.of("First", "Second"), open().table().topics().keySet());
+        Files.writeString(file, "");
 
         Files.writeString(directory.resolve("topics.json.bak"), "");
         assertFalse(open().wasComplete());
@@ -97,23 +118,35 @@ class TopicConfigsTest {
         topics.createOrUpdate(TopicConfig.of("A", 4, 4, 6));
         topics.createOrUpdate(TopicConfig.of("B", 4, 4, 6));
         Path file = directory.resolve("topics.json");
-        DurableFiles files = new ForbiddenFile(file);
+        journals.close();
+        RefusingFiles files =
+                new RefusingFiles() {
+                    @Override
+                    public StoreFile open(Path path) throws IOException {
+                        if (path.equals(file)) {
+                            throw new AccessDeniedException(path.toString());
+                        }
+                        return super.open(path);
+                    }
+                };
+        journals = new JournalFixture(directory, files);
 
-        MqException problem =
-                assertThrows(
-                        MqException.class, () -> TopicConfigs.open(files, directory, Clock.SYSTEM));
+        MqException problem = assertThrows(MqException.class, this::open);
+        journals.close();
+        journals = new JournalFixture(directory);
 
         assertTrue(problem.getMessage().contains("may not read"), problem.getMessage());
         assertTrue(open().find("B").isPresent(), "the file is where it was");
     }
 
     @Test
-    void aChangeThatCannotBeWrittenDidNotHappen() throws IOException {
+    void aChangeThatCannotBeWrittenDidNotHappen() {
         TopicConfigs topics = open();
         topics.createOrUpdate(TopicConfig.of("T", 1, 1, 6));
-        Files.createDirectory(directory.resolve("topics.json.tmp")); // in the way of the new file
+        journals.close();
 
-        assertThrows(MqException.class, () -> topics.createOrUpdate(TopicConfig.of("U", 1, 1, 6)));
+        assertThrows(
+                RequestRefused.class, () -> topics.createOrUpdate(TopicConfig.of("U", 1, 1, 6)));
 
         assertTrue(topics.find("U").isEmpty());
         assertEquals(1, topics.version().counter());
@@ -139,7 +172,7 @@ class TopicConfigsTest {
         topics.createOrUpdateAll(
                 List.of(TopicConfig.of("A", 1, 1, 6), TopicConfig.of("B", 1, 1, 6)));
         assertFalse(topics.createIfAbsent(TopicConfig.of("A", 9, 9, 6)));
-        topics.delete("A");
+        topics.deleteAll(List.of("A"));
 
         assertEquals(List.of("+A", "+B", "-A"), heard);
     }

@@ -12,9 +12,11 @@ import io.apogeemq.broker.delay.DeliveryProgress;
 import io.apogeemq.broker.delay.TimerThread;
 import io.apogeemq.broker.group.ProducerGroupsFixture;
 import io.apogeemq.broker.offset.ConsumerOffsets;
-import io.apogeemq.broker.offset.OffsetFile;
+import io.apogeemq.broker.offset.OffsetTable;
 import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.broker.send.Replicas;
+import io.apogeemq.broker.state.JournalFixture;
+import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.message.MessageExt;
@@ -122,7 +124,7 @@ class TransactionCrashTest {
         private SimulatedDisk disk;
         private ManualLoops loops;
         private MessageStore store;
-        private OffsetFile offsetFile;
+        private StateJournal journal;
         private Transactions transactions;
         private int lastKey;
         private long saves;
@@ -163,8 +165,8 @@ class TransactionCrashTest {
             loops = new ManualLoops(clock);
             store = MessageStore.open(storeConfig(), ArrivalListener.NONE, clock, disk, loops);
             ConsumerOffsets offsets = new ConsumerOffsets(store::nextOffset);
-            offsetFile = new OffsetFile(disk, CONFIG_DIR, offsets, clock);
-            offsetFile.load(store.offsets().max() > 0, Set.of());
+            journal = JournalFixture.leading(store, CONFIG_DIR, clock);
+            journal.open(new OffsetTable(journal, offsets, store, CONFIG_DIR, Set.of(), clock));
             TimerThread timer = new TimerThread(clock, loops, store.failingTasks());
             DeliveryProgress progress =
                     new DeliveryProgress(disk, CONFIG_DIR, store, Runnable::run, clock);
@@ -244,8 +246,10 @@ class TransactionCrashTest {
                 clock.setMillis(clock.millis() + random.nextInt(200_000) - 100_000);
             } else if (random.nextInt(5) == 0) {
                 clock.advanceMillis(random.nextInt(30_000));
+            } else if (random.nextBoolean() && store.flushed().value() == store.offsets().max()) {
+                journal.save();
             } else {
-                offsetFile.writeIfChanged();
+                journal.tick();
             }
         }
 

@@ -35,6 +35,7 @@ public final class TopicName {
     public static final String CHECKPOINT = "CHECKPOINT_TOPIC";
     public static final String TIMER_WHEEL = SYSTEM_PREFIX + "wheel_timer";
     public static final String REDRIVE = SYSTEM_PREFIX + "REDRIVE";
+    public static final String BROKER_STATE = SYSTEM_PREFIX + "BROKER_STATE";
     public static final String QUEUE_LOCKS = SYSTEM_PREFIX + "QUEUE_LOCKS";
     public static final String REVIVE_LOG_PREFIX = SYSTEM_PREFIX + "REVIVE_LOG_";
     public static final String SYNC_MEMBER_PREFIX = SYSTEM_PREFIX + "SYNC_BROKER_MEMBER_";

@@ -3,10 +3,13 @@ package io.apogeemq.admin.migrate;
 import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.message.RecordDecoder;
+import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.timer.TimerCheckpoint;
 import io.apogeemq.remoting.protocol.topic.TopicOffset;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -80,6 +83,15 @@ final class Comparison {
         progress.await("records", this::recordProblem);
     }
 
+    /** ApogeeMQ hides the bodies of its state records, and RocketMQ does not. The header has their checksum. */
+    private static boolean isSame(byte[] one, byte[] other) {
+        return Arrays.equals(one, other)
+                || Arrays.mismatch(one, other) >= RecordLayout.BORN_HOST
+                        && RecordDecoder.decode(ByteBuffer.wrap(one))
+                                .topic()
+                                .equals(TopicName.BROKER_STATE);
+    }
+
     private Optional<String> recordProblem() {
         long fileBytes = master.logFileBytes();
         long start = master.logStart();
@@ -89,7 +101,7 @@ final class Comparison {
             long at = file;
             for (int i = 0; i < RECORDS_PER_FILE && at < end; i++) {
                 byte[] record = master.contents().record(at);
-                if (!Arrays.equals(record, slave.contents().record(at))) {
+                if (!isSame(record, slave.contents().record(at))) {
                     return Optional.of(
                             "they differ at " + at + "; start " + slave + " with an empty store");
                 }

@@ -530,6 +530,12 @@ public final class RequestCode {
     /** Replica to master: the tables of topics, groups and progress that have changed. */
     public static final int COPY_TABLES = 30_006;
 
+    /** Replica to master: a part of a snapshot of its tables, or only its progress. */
+    public static final int FETCH_STATE = 30_010;
+
+    /** Replica to master: offsets that consumers have committed at the replica. */
+    public static final int FORWARD_COMMITS = 30_011;
+
     /** Controller to controller: a call of the Raft protocol. */
     public static final int RAFT_MESSAGE = 30_012;
 

@@ -56,7 +56,13 @@ public record SubscriptionGroupTable(
 
     @Override
     public void write(JsonOut out) {
-        out.beginObject().member("dataVersion", dataVersion).name("forbiddenTable").beginObject();
+        writeMembers(out.beginObject());
+        out.endObject();
+    }
+
+    /** Writes the table without its braces. */
+    public void writeMembers(JsonOut out) {
+        out.member("dataVersion", dataVersion).name("forbiddenTable").beginObject();
         for (Map.Entry<String, Map<String, Integer>> group : forbiddenTable.entrySet()) {
             out.name(group.getKey()).beginObject();
             for (Map.Entry<String, Integer> topic : new TreeMap<>(group.getValue()).entrySet()) {
@@ -68,6 +74,6 @@ public record SubscriptionGroupTable(
         for (SubscriptionGroupConfig group : groups.values()) {
             out.member(group.groupName(), SubscriptionGroupConfigJson.body(group));
         }
-        out.endObject().endObject();
+        out.endObject();
     }
 }

@@ -60,7 +60,13 @@ public record ConsumerOffsetTable(
 
     @Override
     public void write(JsonOut out) {
-        out.beginObject().member("dataVersion", dataVersion).name("offsetTable").beginObject();
+        writeMembers(out.beginObject());
+        out.endObject();
+    }
+
+    /** Writes the table without its braces. */
+    public void writeMembers(JsonOut out) {
+        out.member("dataVersion", dataVersion).name("offsetTable").beginObject();
         for (Map.Entry<String, SortedMap<Integer, Long>> row :
                 new TreeMap<>(offsetTable).entrySet()) {
             out.name(row.getKey()).beginObject();
@@ -73,6 +79,5 @@ public record ConsumerOffsetTable(
         if (!restartedGroups.isEmpty()) {
             out.strings("restartedGroups", new TreeSet<>(restartedGroups));
         }
-        out.endObject();
     }
 }

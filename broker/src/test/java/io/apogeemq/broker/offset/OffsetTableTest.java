@@ -2,20 +2,27 @@ package io.apogeemq.broker.offset;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.broker.state.JournalFixture;
+import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.common.concurrent.ManualClock;
-import io.apogeemq.common.io.DurableFiles;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.json.WireJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-class OffsetFileTest {
+class OffsetTableTest {
     /** As RocketMQ writes it: tabs, unquoted integer keys, a redundant table. */
     private static final String PEERS =
             """
@@ -44,20 +51,25 @@ class OffsetFileTest {
     @TempDir Path directory;
     private Path path;
     private ConsumerOffsets offsets;
-    private OffsetFile file;
+    private JournalFixture journals;
 
     @BeforeEach
     void begin() {
         path = directory.resolve("consumerOffset.json");
-        offsets = new ConsumerOffsets((topic, queueId) -> 1000);
-        file = new OffsetFile(DurableFiles.onDisk(), directory, offsets, new ManualClock());
+        journals = new JournalFixture(directory);
+        offsets = reread();
+    }
+
+    @AfterEach
+    void closeStore() {
+        journals.close();
     }
 
     @Test
     void readsThePeersFile() throws IOException {
         Files.writeString(path, PEERS);
 
-        file.load(false, List.of());
+        offsets = reread();
 
         assertEquals(10, offsets.committed("SampleGroup", "SamplePlain", 0));
         assertEquals(11, offsets.committed("SampleGroup", "SamplePlain", 3));
@@ -71,7 +83,7 @@ class OffsetFileTest {
         Files.writeString(
                 path, "{\"groupTopicMap\":[" + rows + "],\"offsetTable\":{\"T@G\":{\"0\":7}}}");
 
-        file.load(false, List.of());
+        offsets = reread();
 
         assertEquals(7, offsets.committed("G", "T", 0));
         assertTrue(Files.exists(path), "an intact file stays where it is");
@@ -79,11 +91,13 @@ class OffsetFileTest {
 
     @Test
     void writesOnlyWhenSomethingChanged() throws IOException {
-        file.writeIfChanged();
+        Files.delete(path);
+        write();
         assertFalse(Files.exists(path));
+        assertEquals(0, journals.store().offsets().max());
 
         offsets.commit("G", "T", 0, 5);
-        file.writeIfChanged();
+        write();
 
         assertTrue(Files.readString(path).contains("\"T@G\":{\"0\":5}"));
     }
@@ -94,7 +108,7 @@ class OffsetFileTest {
         commitAndWrite(6);
         Files.writeString(path, "{\"offsetTa");
 
-        assertEquals(5, reread().committed("G", "T", 0));
+        assertEquals(6, reread().committed("G", "T", 0));
     }
 
     @Test
@@ -103,31 +117,79 @@ class OffsetFileTest {
         commitAndWrite(6);
         Files.delete(path);
 
-        assertEquals(5, reread().committed("G", "T", 0));
+        assertEquals(6, reread().committed("G", "T", 0));
     }
 
     @Test
     void retriesAFailedWrite() throws IOException {
         Files.createDirectories(directory.resolve("consumerOffset.json.tmp")); // blocks the write
         offsets.commit("G", "T", 0, 5);
-        file.writeIfChanged();
-        assertFalse(Files.exists(path));
+        assertThrows(MqException.class, this::write);
 
         Files.delete(directory.resolve("consumerOffset.json.tmp"));
-        file.writeIfChanged();
+        write();
 
-        assertEquals(5, reread().committed("G", "T", 0));
+        assertTrue(Files.readString(path).contains("T@G"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aResetStaysPendingOverRestartsUntilItIsFollowed(boolean isInFile) {
+        offsets.commit("G", "T", 0, 9);
+        var reset = new OffsetRow("T", "G", List.of(new OffsetRow.Cell(0, 2, true)));
+        journals.latest().change(() -> List.of(reset.toEntry()));
+        journals.latest().tick();
+        if (isInFile) {
+            write();
+        }
+
+        offsets = reread();
+        write();
+        assertEquals(CommitResult.RESET_PENDING, offsets.commit("G", "T", 0, 9));
+        offsets.commit("G", "T", 0, 2);
+        journals.latest().tick();
+
+        assertEquals(CommitResult.STORED, reread().commit("G", "T", 0, 9));
+    }
+
+    @Test
+    void aRepeatedCommitAppendsNothing() {
+        commitAndWrite(5);
+        long end = journals.store().offsets().max();
+
+        commitAndWrite(5);
+        offsets = reread();
+        commitAndWrite(5);
+
+        assertEquals(end, journals.store().offsets().max());
+    }
+
+    @Test
+    void commitsReachTheFileWhenTheLogTakesNothing() {
+        commitAndWrite(5);
+        journals.store().follow();
+
+        commitAndWrite(6);
+
+        assertEquals(6, reread().committed("G", "T", 0));
+    }
+
+    private void write() {
+        journals.latest().tick();
+        journals.latest().save();
     }
 
     private void commitAndWrite(long offset) {
         offsets.commit("G", "T", 0, offset);
-        file.writeIfChanged();
+        write();
     }
 
     private ConsumerOffsets reread() {
         ConsumerOffsets read = new ConsumerOffsets((topic, queueId) -> 1000);
-        new OffsetFile(DurableFiles.onDisk(), directory, read, new ManualClock())
-                .load(false, List.of());
+        StateJournal journal = journals.restart();
+        journal.open(
+                new OffsetTable(
+                        journal, read, journals.store(), directory, Set.of(), new ManualClock()));
         return read;
     }
 }

@@ -1,0 +1,61 @@
+package io.apogeemq.broker.offset;
+
+import io.apogeemq.broker.group.GroupConfigs;
+import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestProcessor;
+import io.apogeemq.remoting.transport.Connection;
+import java.util.Map;
+
+/**
+ * FORWARD_COMMITS (30011): what consumers have committed at a slave, usually while the master was away. These commits only
+ * move a group forwards, and a pending reset wins.
+ *
+ * <p>Threads: the admin executor.
+ */
+public final class ForwardedCommits implements RequestProcessor {
+    private final ClientOffsets offsets;
+    private final OffsetTable table;
+    private final GroupConfigs groups;
+    private final TopicConfigs topics;
+
+    public ForwardedCommits(
+            ClientOffsets offsets, OffsetTable table, GroupConfigs groups, TopicConfigs topics) {
+        this.offsets = offsets;
+        this.table = table;
+        this.groups = groups;
+        this.topics = topics;
+    }
+
+    @Override
+    public void process(RemotingCommand request, Reply reply) {
+        for (OffsetRow row :
+                OffsetRow.allOf(ConsumerOffsetTable.fromJson(request.bodyBytes()), Map.of())) {
+            if (groups.findOrCreate(row.group()) != null) {
+                topics.find(row.topic()).ifPresent(topic -> commit(row, topic, reply.connection()));
+            }
+        }
+        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+    }
+
+    private void commit(OffsetRow row, TopicConfig topic, Connection slave) {
+        for (OffsetRow.Cell cell : row.cells()) {
+            boolean isTaken =
+                    OffsetProcessor.hasQueue(topic, cell.queueId())
+                            && offsets.advance(
+                                            row.group(),
+                                            row.topic(),
+                                            cell.queueId(),
+                                            cell.offset(),
+                                            slave)
+                                    == CommitResult.STORED;
+            if (!isTaken) {
+                table.recordAgain(row.group(), row.topic(), cell.queueId()); // corrects the slave
+            }
+        }
+    }
+}

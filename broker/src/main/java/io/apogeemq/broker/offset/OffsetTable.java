@@ -1,0 +1,230 @@
+package io.apogeemq.broker.offset;
+
+import io.apogeemq.broker.persist.JsonTable;
+import io.apogeemq.broker.state.StateEntry;
+import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.broker.state.StateTable;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.JsonValue;
+import io.apogeemq.remoting.protocol.DataVersion;
+import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
+import io.apogeemq.store.MessageStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@link ConsumerOffsets} in the journal and in {@code config/consumerOffset.json}. Commits take no lock. Once a second those
+ * that differ from the journal are appended; a crash loses the rest, and their messages are consumed again. A slave
+ * passes its own on to the master.
+ *
+ * <p>Threads: not for io threads; guarded by the lock of the journal.
+ */
+public final class OffsetTable implements StateTable {
+    private static final Logger log = LoggerFactory.getLogger(OffsetTable.class);
+    private static final String RESETS = "pendingResets";
+    private static final int MAX_LINES = 20;
+    private static final int MAX_FORWARDED_QUEUES = 10_000; // in one request
+
+    /** Takes commits to the master. */
+    public interface Forwarder {
+        void send(ConsumerOffsetTable commits) throws IOException;
+    }
+
+    private final StateJournal journal;
+    private final ConsumerOffsets offsets;
+    private final MessageStore store;
+    private final Path configDir;
+    private final Set<String> knownGroups;
+    private final Clock clock;
+    private final List<OffsetCorrection> corrections = new ArrayList<>();
+    private boolean mayHaveUnrecorded;
+
+    /** @param knownGroups those that may have consumed here before */
+    public OffsetTable(
+            StateJournal journal,
+            ConsumerOffsets offsets,
+            MessageStore store,
+            Path configDir,
+            Set<String> knownGroups,
+            Clock clock) {
+        this.journal = journal;
+        this.offsets = offsets;
+        this.store = store;
+        this.configDir = configDir;
+        this.knownGroups = knownGroups;
+        this.clock = clock;
+    }
+
+    /** All offsets, with a version that changes with them. */
+    public ConsumerOffsetTable current() {
+        return journal.read(
+                () -> {
+                    noteCommits();
+                    return offsets.snapshot();
+                });
+    }
+
+    /** Takes over all offsets of a master without the journal, whose log this broker has. */
+    public void replaceAll(ConsumerOffsetTable table) {
+        journal.changeLocally(
+                this,
+                () -> {
+                    offsets.recorded(
+                            offsets.rows(
+                                    QueuePosition::isUnrecorded)); // it takes no commits of slaves
+                    offsets.restore(table, Map.of(), corrections);
+                });
+    }
+
+    /** Passes on the commits that this slave has taken. Call on the thread that replays. */
+    public void forward(Forwarder master) throws IOException {
+        List<OffsetRow> rows = journal.read(this::unrecorded);
+        for (int from = 0, to = 0; from < rows.size(); from = to) {
+            for (int queues = 0; to < rows.size() && queues < MAX_FORWARDED_QUEUES; to++) {
+                queues += rows.get(to).cells().size();
+            }
+            List<OffsetRow> part = rows.subList(from, to);
+            master.send(new ConsumerOffsetTable(DataVersion.NONE, OffsetRow.byKey(part), Set.of()));
+            journal.changeLocally(this, () -> offsets.recorded(part));
+        }
+    }
+
+    /** Puts an offset into the next batch, though it has not changed. */
+    void recordAgain(String group, String topic, int queueId) {
+        var none = new OffsetRow.Cell(queueId, ConsumerOffsets.NO_OFFSET, false);
+        journal.changeLocally(
+                this, () -> offsets.recorded(List.of(new OffsetRow(topic, group, List.of(none)))));
+        offsets.noteChange();
+    }
+
+    private List<OffsetRow> unrecorded() {
+        noteCommits();
+        List<OffsetRow> rows =
+                mayHaveUnrecorded ? offsets.rows(QueuePosition::isUnrecorded) : List.of();
+        mayHaveUnrecorded = !rows.isEmpty();
+        return rows;
+    }
+
+    private void noteCommits() {
+        if (offsets.takeChanged(clock.millis())) {
+            journal.changeLocally(this, () -> mayHaveUnrecorded = true);
+        }
+    }
+
+    // ---- the journal's side
+
+    @Override
+    public String name() {
+        return OffsetRow.TABLE;
+    }
+
+    @Override
+    public String fileName() {
+        return "consumerOffset.json";
+    }
+
+    @Override
+    public boolean canBeRebuilt() {
+        return true;
+    }
+
+    @Override
+    public void tick() {
+        corrections.clear(); // a new slave gets offsets before it knows the ends of empty queues
+        List<OffsetRow> rows = unrecorded();
+        if (!rows.isEmpty()
+                && journal.record(this, rows.stream().map(OffsetRow::toEntry).toList())) {
+            offsets.recorded(rows);
+        }
+    }
+
+    @Override
+    public void apply(List<StateEntry> entries, long endOffset) {
+        for (StateEntry entry : entries) {
+            OffsetRow row = OffsetRow.of(entry);
+            if (row.topic().isEmpty()) {
+                offsets.removeGroup(row.group());
+            } else if (row.group().isEmpty()) {
+                offsets.removeTopic(row.topic());
+            } else {
+                offsets.adopt(row, corrections);
+            }
+        }
+        offsets.noteChange();
+    }
+
+    @Override
+    public Consumer<JsonOut> snapshot() {
+        ConsumerOffsetTable table = offsets.snapshot();
+        List<OffsetRow> resets = offsets.rows(QueuePosition::isResetPending);
+        return out -> {
+            table.writeMembers(out);
+            out.name(RESETS).beginObject();
+            resets.forEach(
+                    row ->
+                            out.integers(
+                                    row.key(),
+                                    row.cells().stream().map(OffsetRow.Cell::queueId).toList()));
+            out.endObject();
+        };
+    }
+
+    @Override
+    public void restore(JsonObject snapshot) {
+        offsets.restore(
+                ConsumerOffsetTable.read(snapshot),
+                snapshot.objectOrEmpty(RESETS)
+                        .toMap(JsonValue::asString, it -> it.asArray().toList(JsonValue::asInt)),
+                corrections);
+    }
+
+    @Override
+    public void loaded(boolean isComplete) {
+        loadLightQueues();
+        int rows = offsets.snapshot().offsetTable().size();
+        if (rows == 0 && !isComplete && store.offsets().max() > 0) {
+            log.warn(
+                    "there are messages but no consumer offsets: every known group gets all stored"
+                            + " messages again, to skip none; if groups have consumed here"
+                            + " before, stop the broker and restore the file or its .bak file={}",
+                    configDir.resolve(fileName()));
+            offsets.restart(knownGroups);
+        }
+        for (OffsetCorrection moved :
+                corrections.subList(0, Math.min(corrections.size(), MAX_LINES))) {
+            log.warn(
+                    "consumer offset was beyond the end of its queue and is moved there group={}"
+                            + " topic={} queueId={} stored={} now={}",
+                    moved.group(),
+                    moved.topic(),
+                    moved.queueId(),
+                    moved.stored(),
+                    moved.corrected());
+        }
+        log.info("consumer offsets loaded rows={} moved={}", rows, corrections.size());
+        noteCommits();
+    }
+
+    /** With light queues enabled RocketMQ stores all offsets in another file. */
+    private void loadLightQueues() {
+        new JsonTable<>(
+                        store.smallFiles(),
+                        configDir.resolve("lmqConsumerOffset.json"),
+                        ConsumerOffsetTable::read)
+                .loadIfReadable()
+                .filter(
+                        it ->
+                                it.dataVersion().timestamp()
+                                        > offsets.snapshot().dataVersion().timestamp())
+                .ifPresent(this::replaceAll);
+    }
+}

@@ -1,0 +1,52 @@
+package io.apogeemq.broker.state;
+
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.feature.FeatureHost;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The journal of a broker. Comes before all features with tables, so that it saves their last changes. */
+public final class StateFeature {
+    private final StateJournal journal;
+    private final Confirmations confirmations;
+
+    public StateFeature(
+            FeatureHost host, Confirmations confirmations, Optional<StateFeature> before) {
+        this.confirmations = confirmations;
+        journal =
+                before.isPresent()
+                        ? before.get().journal
+                        : new StateJournal(host.store(), host.configDir(), host.clock());
+        journal.replay(); // a new master has dispatched the rest of its log
+
+        LiveConfig live = host.live();
+        if (host.isMaster()) {
+            host.onStart(
+                    () ->
+                            journal.lead(
+                                    host.identity().storeHost(),
+                                    () ->
+                                            (int)
+                                                    live.values()
+                                                            .bytes(
+                                                                    BrokerConfigKeys
+                                                                            .MAX_MESSAGE_SIZE)));
+        }
+        Duration saveInterval =
+                live.values().duration(BrokerConfigKeys.FLUSH_CONSUMER_OFFSET_INTERVAL);
+        var thread =
+                new StateThread(journal, host.store(), saveInterval, host.clock(), host.machine());
+        host.onStart(thread::start);
+        host.onStop("tables", thread);
+    }
+
+    public StateJournal journal() {
+        return journal;
+    }
+
+    /** For requests that only a master serves. */
+    public Confirmations confirmations() {
+        return confirmations;
+    }
+}

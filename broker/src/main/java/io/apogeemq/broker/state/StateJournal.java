@@ -1,0 +1,323 @@
+package io.apogeemq.broker.state;
+
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.append.AppendReceipt;
+import io.apogeemq.store.append.AppendRequest;
+import io.apogeemq.store.append.HostAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Keeps tables in step with the log. A master appends a change and applies it; a slave, and a start after a crash, replay it.
+ * The files of the tables are snapshots that shorten the replay.
+ *
+ * <pre>
+ * change          appended, then applied; {@link Confirmations} tell when it is safe
+ * record          made in memory and appended later, in a batch; losing it must only repeat work
+ * changeLocally   not in the log; slaves get it when they connect. For what a start derives
+ * </pre>
+ *
+ * <p>Lives as long as the open store: it follows, may then lead, and never follows again.
+ *
+ * <p>Threads: not for io threads. {@code lock} orders all changes, and is not held while waiting for a flush or a replica.
+ */
+public final class StateJournal {
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
+    private static final int MAX_BODY_BYTES = 256 << 10;
+    private static final byte[] NO_PROPERTIES = {};
+
+    private enum Role {
+        /** The end of the log may be one that the master lacks. */
+        DETACHED,
+        FOLLOWING,
+        LEADING,
+        RETIRED
+    }
+
+    private final MessageStore store;
+    private final Path configDir;
+    private final Clock clock;
+    private final FetchedLog fetched;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final List<TableFile> files = new CopyOnWriteArrayList<>();
+
+    // written under lock
+    private volatile Role role = Role.DETACHED;
+    private HostAddress host;
+    private IntSupplier maxMessageBytes;
+
+    public StateJournal(MessageStore store, Path configDir, Clock clock) {
+        this.store = store;
+        this.configDir = configDir;
+        this.clock = clock;
+        this.fetched = new FetchedLog(store, configDir);
+    }
+
+    /**
+     * Loads a table. Call before the first role begins, while the whole log is flushed and dispatched.
+     *
+     * @throws MqException (fault) if its file can't be read or written
+     */
+    public <T extends StateTable> T open(T table) {
+        TableFile file = new TableFile(table, store, configDir);
+        locked(
+                () -> {
+                    files.add(file);
+                    file.load(fetched.ownLogEnd());
+                    if (file.isChanged()) {
+                        file.write(file.snapshot());
+                    }
+                });
+        return table;
+    }
+
+    // ---- master
+
+    /**
+     * Accepts changes from now on. The whole log must be replayed.
+     *
+     * @param broker this one
+     */
+    public void lead(HostAddress broker, IntSupplier messageLimit) {
+        locked(
+                () -> {
+                    host = broker;
+                    maxMessageBytes = messageLimit;
+                    role = Role.LEADING;
+                });
+    }
+
+    public boolean isLeading() {
+        return role == Role.LEADING;
+    }
+
+    /**
+     * Appends entries and applies them, all or none; false if there are none.
+     *
+     * @param plan makes the entries; no other change comes in between
+     * @throws RequestRefused if the log takes nothing
+     */
+    public boolean change(Supplier<List<StateEntry>> plan) {
+        return read(
+                () -> {
+                    List<StateEntry> entries = plan.get();
+                    if (entries.isEmpty()) {
+                        return false;
+                    }
+                    long start = store.offsets().max();
+                    long end = append(entries);
+                    files.forEach(file -> file.apply(entries, start, end));
+                    return true;
+                });
+    }
+
+    /** Appends entries that a table has applied already; false if the log takes nothing now. Call from {@link StateTable#tick}. */
+    public boolean record(StateTable table, List<StateEntry> entries) {
+        long start = store.offsets().max();
+        try {
+            long end = append(entries);
+            fileOf(table).changedAt(start);
+            files.forEach(file -> file.apply(List.of(), start, end));
+            return true;
+        } catch (RequestRefused e) {
+            return false;
+        }
+    }
+
+    private long append(List<StateEntry> entries) {
+        if (!isLeading()) {
+            throw new RequestRefused(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "nothing was changed: this broker is not the master");
+        }
+        AppendReceipt receipt = new AppendReceipt();
+        for (byte[] body :
+                StateRecords.encode(
+                        entries, Math.min(MAX_BODY_BYTES, maxMessageBytes.getAsInt()))) {
+            store.append(
+                    AppendRequest.internal(
+                            TopicName.BROKER_STATE, host, store.now(), body, NO_PROPERTIES),
+                    receipt);
+            if (!receipt.isStored()) {
+                throw new RequestRefused(
+                        ResponseCode.SERVICE_NOT_AVAILABLE,
+                        "nothing was changed: " + receipt.detail());
+            }
+        }
+        return receipt.endOffset();
+    }
+
+    /** All tables by name, each as in its file. */
+    public JsonBody snapshot() {
+        Map<String, JsonBody> tables = new TreeMap<>();
+        locked(() -> files.forEach(file -> tables.put(file.table().name(), file.snapshot())));
+        return out -> {
+            out.beginObject();
+            tables.forEach(out::member);
+            out.endObject();
+        };
+    }
+
+    // ---- slave
+
+    /** Takes the {@link #snapshot} of a master, once the log has all that it counts. */
+    public void install(JsonObject tables) {
+        locked(
+                () -> {
+                    for (TableFile file : files) {
+                        if (tables.has(file.table().name())) {
+                            file.install(tables.requireObject(file.table().name()));
+                        }
+                    }
+                    role = Role.FOLLOWING;
+                    tick();
+                });
+    }
+
+    /** Applies the changes that the master has confirmed. */
+    public void replay() {
+        locked(
+                () ->
+                        files.stream()
+                                .filter(TableFile::replay)
+                                .toList()
+                                .forEach(file -> file.table().tick()));
+    }
+
+    // ---- any role
+
+    /** Changes a table without a record. */
+    public void changeLocally(StateTable table, Runnable change) {
+        locked(
+                () -> {
+                    change.run();
+                    fileOf(table).changed();
+                });
+    }
+
+    /** Reads tables while none changes. */
+    public <T> T read(Supplier<T> reader) {
+        lock.lock();
+        try {
+            return reader.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether the log below a physical offset is confirmed, so that what can't be undone may follow from it. */
+    public boolean isFinal(long endOffset) {
+        return role != Role.DETACHED
+                && !store.hasUnconfirmedTail()
+                && store.confirmed().value() >= endOffset;
+    }
+
+    /** Lets the tables write their batches. */
+    public void tick() {
+        locked(() -> files.forEach(file -> file.table().tick()));
+    }
+
+    /**
+     * Writes the files of changed tables, after the log is flushed beyond their content.
+     *
+     * @throws RuntimeException if one can't be written; the others are
+     */
+    public void save() {
+        save(TableFile::isChanged);
+    }
+
+    /** Also moves the stamps of unchanged tables, so that a start has nothing to replay. */
+    void saveAll() {
+        save(file -> file.isChanged() || file.isStampBehind());
+    }
+
+    private void save(Predicate<TableFile> isDue) {
+        Map<TableFile, TableFile.Snapshot> due = new LinkedHashMap<>();
+        locked(() -> files.stream().filter(isDue).forEach(file -> due.put(file, file.snapshot())));
+        if (due.isEmpty()) {
+            return;
+        }
+        clock.await(store.flush(), FLUSH_TIMEOUT);
+        List<MqException> failures = new ArrayList<>();
+        due.forEach(
+                (file, snapshot) -> {
+                    try {
+                        file.write(snapshot);
+                        store.failingTasks().succeeded(file.table().name());
+                    } catch (MqException e) {
+                        store.failingTasks().failed(file.table().name(), e.getMessage());
+                        failures.add(e);
+                    }
+                });
+        if (!failures.isEmpty()) {
+            throw failures.get(0);
+        }
+    }
+
+    /** All tables are open, and a role begins. */
+    void begin() {
+        fetched.end();
+    }
+
+    /** A role ends. A master appends no last batch: no slave would get it, and the next master would cut it off. */
+    void end() {
+        locked(
+                () -> {
+                    if (hasLed()) {
+                        role = Role.RETIRED;
+                    } else {
+                        replay();
+                    }
+                    tick();
+                });
+    }
+
+    /** Physical offset of the oldest record that a start would need; 2^63-1 if there is none. */
+    long oldestNeeded() {
+        return read(
+                () ->
+                        files.stream()
+                                .mapToLong(
+                                        file ->
+                                                Math.min(
+                                                        file.oldestUnsaved(),
+                                                        hasLed()
+                                                                ? Long.MAX_VALUE
+                                                                : file.firstUnread()))
+                                .min()
+                                .orElse(Long.MAX_VALUE));
+    }
+
+    private boolean hasLed() {
+        return role == Role.LEADING || role == Role.RETIRED;
+    }
+
+    private TableFile fileOf(StateTable table) {
+        return files.stream().filter(file -> file.table() == table).findFirst().orElseThrow();
+    }
+
+    private void locked(Runnable work) {
+        read(
+                () -> {
+                    work.run();
+                    return true;
+                });
+    }
+}

@@ -1,0 +1,121 @@
+package io.apogeemq.broker.state;
+
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.server.RequestRefused;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The bodies of messages in rmq_sys_BROKER_STATE. A change is cut into as many as the largest message requires, and
+ * counts only if all of them are there.
+ *
+ * <pre>
+ * body, big-endian                  entry; the parts of a change hold entries back to back
+ *   0  int8   format, 1               int16, bytes  table (modified UTF-8)
+ *   1  int32  number of this part     int16, bytes  key
+ *   5  int32  count of parts          int32, bytes  value; none: a removal
+ *   9  bytes
+ * </pre>
+ *
+ * <p>Threads: an instance joins parts, and is confined to one.
+ */
+final class StateRecords {
+    private static final byte FORMAT = 1;
+    private static final int HEADER_BYTES = 9;
+
+    private final ByteArrayOutputStream joined = new ByteArrayOutputStream();
+    private int nextPart;
+
+    /** The bodies of one change. */
+    static List<byte[]> encode(List<StateEntry> entries, int maxBodyBytes) {
+        byte[] all = bytesOf(entries);
+        int room = maxBodyBytes - HEADER_BYTES;
+        int parts = (all.length - 1) / room + 1;
+        List<byte[]> bodies = new ArrayList<>();
+        for (int part = 0; part < parts; part++) {
+            int length = Math.min(room, all.length - part * room);
+            bodies.add(
+                    ByteBuffer.allocate(HEADER_BYTES + length)
+                            .put(FORMAT)
+                            .putInt(part)
+                            .putInt(parts)
+                            .put(all, part * room, length)
+                            .array());
+        }
+        return bodies;
+    }
+
+    private static byte[] bytesOf(List<StateEntry> entries) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            for (StateEntry entry : entries) {
+                out.writeUTF(entry.table());
+                out.writeUTF(entry.key());
+                out.writeInt(entry.value().length);
+                out.write(entry.value());
+            }
+        } catch (IOException e) {
+            throw new RequestRefused(
+                    ResponseCode.INVALID_PARAMETER, "a name is longer than 65535 bytes");
+        }
+        return bytes.toByteArray();
+    }
+
+    /**
+     * Takes the next body, and returns the entries of the change that it completes, if any.
+     *
+     * @throws IOException if it has another format
+     */
+    List<StateEntry> accept(byte[] body) throws IOException {
+        ByteBuffer header = ByteBuffer.wrap(body);
+        if (body.length < HEADER_BYTES || header.get() != FORMAT) {
+            throw new IOException("the format is unknown: upgrade this broker");
+        }
+        int part = header.getInt();
+        if (part != nextPart) {
+            discard(); // its master died, or the disk was full
+            if (part != 0) {
+                return List.of();
+            }
+        }
+        joined.write(body, HEADER_BYTES, body.length - HEADER_BYTES);
+        if (++nextPart < header.getInt()) {
+            return List.of();
+        }
+        byte[] all = joined.toByteArray();
+        discard();
+        return entriesOf(all);
+    }
+
+    /** Drops the parts of an unfinished change. */
+    void discard() {
+        joined.reset();
+        nextPart = 0;
+    }
+
+    /** Number of bodies that wait for the rest of their change. */
+    int waitingParts() {
+        return nextPart;
+    }
+
+    private static List<StateEntry> entriesOf(byte[] bytes) throws IOException {
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
+        List<StateEntry> entries = new ArrayList<>();
+        while (in.available() > 0) {
+            String table = in.readUTF();
+            String key = in.readUTF();
+            int length = in.readInt();
+            if (length < 0 || length > in.available()) {
+                throw new IOException("a value of '" + length + "' bytes does not fit its change");
+            }
+            entries.add(new StateEntry(table, key, in.readNBytes(length)));
+        }
+        return entries;
+    }
+}

@@ -1,0 +1,48 @@
+package io.apogeemq.broker.state;
+
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * State that outlives the process and its role. A table knows nothing of replicas: on a master, on a slave and after a
+ * crash it gets the same entries in the same order.
+ *
+ * <p>Threads: all methods are called under the lock of the journal, and must not wait.
+ */
+public interface StateTable {
+    /** Names the table in the log, for good, and among the failing tasks. */
+    String name();
+
+    /** Its file in {@code config/}. */
+    String fileName();
+
+    /**
+     * Takes this table's entries of one change.
+     *
+     * @param endOffset where the change ends in the log
+     */
+    void apply(List<StateEntry> entries, long endOffset);
+
+    /** A copy of the content, which later writes itself as the members of a JSON object. */
+    Consumer<JsonOut> snapshot();
+
+    /** Replaces the content by a snapshot. If that is damaged, throws before anything is changed. */
+    void restore(JsonObject snapshot);
+
+    /** Whether the broker may start although no version of the file is readable. */
+    default boolean canBeRebuilt() {
+        return false;
+    }
+
+    /**
+     * The file is read and the journal replayed. What is repaired here is on disk before the log grows.
+     *
+     * @param isComplete false if the newest version of the file was missing
+     */
+    default void loaded(boolean isComplete) {}
+
+    /** Called once a second, and after a replay: the time for {@link StateJournal#record}. */
+    default void tick() {}
+}

@@ -1,0 +1,111 @@
+package io.apogeemq.broker.state;
+
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.LogThrottle;
+import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.common.concurrent.Loops;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.store.MessageStore;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The periodic work of the journal during one role: batches every second, and the files of changed tables.
+ *
+ * <p>Threads: owns {@code state}, which waits for the disk.
+ */
+final class StateThread implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(StateThread.class);
+    private static final String TASK = "state";
+    private static final long TICK_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** Limits the replay of a table that does not change while others do. */
+    private static final Duration STAMP_INTERVAL = Duration.ofMinutes(10);
+
+    private final StateJournal journal;
+    private final MessageStore store;
+    private final Duration saveInterval;
+    private final Clock clock;
+    private final LogThrottle failures;
+    private final Loop thread;
+    private volatile boolean isStarted;
+    private volatile boolean isHurried;
+    private long savedNanos; // confined to state
+    private long stampedNanos; // the same
+
+    StateThread(
+            StateJournal journal,
+            MessageStore store,
+            Duration saveInterval,
+            Clock clock,
+            Loops loops) {
+        this.journal = journal;
+        this.store = store;
+        this.saveInterval = saveInterval;
+        this.clock = clock;
+        this.failures = new LogThrottle(Duration.ofMinutes(1), clock);
+        this.savedNanos = clock.nanoTime();
+        this.stampedNanos = savedNanos;
+        this.thread =
+                store.failingTasks()
+                        .watching(loops)
+                        .loop(
+                                TASK,
+                                this::turn,
+                                e ->
+                                        log.error(
+                                                "offsets are no longer saved, restart this broker",
+                                                e));
+    }
+
+    /** Call when all tables are open, before the log grows. */
+    void start() {
+        isStarted = true;
+        journal.begin();
+        store.retention()
+                .holds()
+                .add("changes of tables", journal::oldestNeeded, () -> isHurried = true);
+        thread.start();
+    }
+
+    private long turn() {
+        long now = clock.nanoTime();
+        try {
+            journal.tick();
+            if (Duration.ofNanos(now - stampedNanos).compareTo(STAMP_INTERVAL) >= 0) {
+                stampedNanos = now;
+                journal.saveAll();
+            } else if (isHurried
+                    || Duration.ofNanos(now - savedNanos).compareTo(saveInterval) >= 0) {
+                isHurried = false;
+                savedNanos = now;
+                journal.save();
+            }
+            store.failingTasks().succeeded(TASK);
+        } catch (MqException e) { // listed under the name of its table
+            warn(e);
+        } catch (RuntimeException e) {
+            store.failingTasks().failed(TASK, e);
+            warn(e);
+        }
+        return saveInterval.toSeconds() > 0 ? TICK_NANOS : saveInterval.toNanos();
+    }
+
+    private void warn(RuntimeException e) {
+        long suppressed = failures.pass();
+        if (suppressed != LogThrottle.SUPPRESSED) {
+            log.warn("tables can't be saved, will retry suppressed={}", suppressed, e);
+        }
+    }
+
+    /** Writes all files, so that a broker without the journal could go on. Call when nothing changes tables any more. */
+    @Override
+    public void close() {
+        thread.close();
+        if (isStarted) {
+            journal.end();
+            journal.save();
+        }
+    }
+}

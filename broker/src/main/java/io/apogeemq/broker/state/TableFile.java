@@ -1,0 +1,156 @@
+package io.apogeemq.broker.state;
+
+import io.apogeemq.broker.persist.JsonTable;
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.store.MessageStore;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+
+/**
+ * A table with its file, and how far each of the two is in the log. The file has RocketMQ's format and one more member, the
+ * <em>stamp</em>: the physical offset where its replay begins.
+ *
+ * <p>Threads: guarded by the lock of the journal, except for {@link #write}.
+ */
+final class TableFile {
+    private static final String STAMP = "replayFrom";
+    private static final long NONE = Long.MAX_VALUE;
+
+    /** The content at one moment; a later one has a higher revision or stamp. */
+    record Snapshot(Consumer<JsonOut> members, long stamp, long revision) implements JsonBody {
+        @Override
+        public void write(JsonOut out) {
+            members.accept(out.beginObject());
+            out.member(STAMP, stamp).endObject();
+        }
+    }
+
+    private final StateTable table;
+    private final MessageStore store;
+    private final JsonTable<Long> file;
+    private final ReentrantLock writeLock = new ReentrantLock();
+    private StateReader reader;
+    private long appliedBelow;
+    private long revision;
+    private long firstUnsaved = NONE; // physical offset
+    private volatile long savedRevision; // written under writeLock
+    private volatile long savedStamp; // the same
+
+    TableFile(StateTable table, MessageStore store, Path configDir) {
+        this.table = table;
+        this.store = store;
+        this.file =
+                new JsonTable<>(
+                        store.smallFiles(), configDir.resolve(table.fileName()), this::restore);
+    }
+
+    StateTable table() {
+        return table;
+    }
+
+    private long restore(JsonObject snapshot) {
+        long stamp = snapshot.longOr(STAMP, NONE);
+        table.restore(snapshot);
+        return stamp;
+    }
+
+    /**
+     * Reads the file, and replays the rest.
+     *
+     * @param ownLogEnd a file without a stamp, or with one beyond this offset, counts as written there
+     */
+    void load(long ownLogEnd) {
+        long stamp = (table.canBeRebuilt() ? file.loadIfReadable() : file.load()).orElse(NONE);
+        savedStamp = Math.min(stamp, ownLogEnd);
+        if (stamp > ownLogEnd || !file.wasNewest()) {
+            changed();
+        }
+        continueAt(savedStamp);
+        table.loaded(file.wasNewest());
+    }
+
+    /** Takes the snapshot of a master, whose log this broker has up to the stamp. */
+    void install(JsonObject snapshot) {
+        reader.read(snapshot.requireLong(STAMP), this::apply); // these overrule local changes
+        changed();
+        continueAt(restore(snapshot));
+    }
+
+    private void continueAt(long stamp) {
+        appliedBelow = stamp;
+        reader = new StateReader(store, stamp);
+        replay();
+    }
+
+    /** Applies what has arrived; false if nothing has. */
+    boolean replay() {
+        boolean hasMore = reader.hasMore();
+        if (hasMore) {
+            reader.read(NONE, this::apply);
+        }
+        return hasMore;
+    }
+
+    /** Applies this table's part of a change. */
+    void apply(List<StateEntry> entries, long startOffset, long endOffset) {
+        appliedBelow = endOffset;
+        List<StateEntry> own =
+                entries.stream().filter(it -> it.table().equals(table.name())).toList();
+        if (!own.isEmpty()) {
+            changedAt(startOffset);
+            table.apply(own, endOffset);
+        }
+    }
+
+    /** The table has changed by the record at a physical offset. */
+    void changedAt(long startOffset) {
+        firstUnsaved = Math.min(oldestUnsaved(), startOffset);
+        revision++;
+    }
+
+    /** The table has changed without a record. */
+    void changed() {
+        changedAt(NONE);
+    }
+
+    boolean isChanged() {
+        return revision != savedRevision;
+    }
+
+    /** Whether a start would read records that are known to be applied. */
+    boolean isStampBehind() {
+        return savedStamp < appliedBelow;
+    }
+
+    /** No applied record below this physical offset is missing in the file. */
+    long oldestUnsaved() {
+        return isChanged() && isStampBehind() ? Math.max(firstUnsaved, savedStamp) : NONE;
+    }
+
+    long firstUnread() {
+        return reader.firstUnread();
+    }
+
+    Snapshot snapshot() {
+        return new Snapshot(table.snapshot(), appliedBelow, revision);
+    }
+
+    /** Replaces the file, unless another thread has written a later snapshot. */
+    void write(Snapshot snapshot) {
+        writeLock.lock();
+        try {
+            if (snapshot.revision > savedRevision
+                    || snapshot.revision == savedRevision && snapshot.stamp > savedStamp) {
+                file.write(snapshot);
+                savedStamp = snapshot.stamp;
+                savedRevision = snapshot.revision;
+            }
+        } finally {
+            writeLock.unlock();
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package io.apogeemq.broker.topic;
+
+import io.apogeemq.broker.state.StateEntry;
+import io.apogeemq.common.topic.TopicConfig;
+import java.util.List;
+
+/** A table that changes with the topics, in the same record. Asked on a master, under the lock of the journal. */
+public interface TopicDependent {
+    /** Its entries for a topic that is created or changed; may refuse that. */
+    List<StateEntry> entriesFor(TopicConfig topic);
+
+    /** Its entries for a topic that is deleted. */
+    default List<StateEntry> entriesForDeleted(String topic) {
+        return List.of();
+    }
+}

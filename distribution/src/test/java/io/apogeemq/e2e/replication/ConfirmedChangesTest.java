@@ -1,0 +1,226 @@
+package io.apogeemq.e2e.replication;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.FrameDecoder;
+import io.apogeemq.remoting.protocol.DataVersion;
+import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
+import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Topics, groups, offsets and decisions outlive their master. */
+class ConfirmedChangesTest {
+    private static final String PATIENT = "controllerHeartBeatTimeoutMills=30000";
+
+    @TempDir Path directory;
+
+    private final StateCalls calls = new StateCalls();
+    private BrokerGroup group;
+    private String a;
+    private String b;
+
+    @BeforeEach
+    void start() {
+        group = new BrokerGroup(directory);
+    }
+
+    @AfterEach
+    void stop() {
+        calls.close();
+        group.close();
+    }
+
+    @Test
+    void theNextMasterHasEveryAnsweredChange() {
+        startElected();
+        calls.setTopics(a, topic("Grown", 1, 6), topic("Closed", 1, 6), topic("Gone", 1, 6));
+        calls.send(a, "Gone", "", 1);
+        calls.send(a, "Gone", "DELAY\u00011", 1);
+        calls.commit(a, "Gone", 1);
+        consumeTo(10, "Grown", 10);
+        var disabled = SubscriptionGroupConfig.builder("Off").consumeEnable(false).build();
+
+        calls.setTopics(a, topic("Grown", 4, 6), topic("Closed", 1, 4));
+        calls.deleteTopic(a, "Gone");
+        calls.resetToStart(a, "Grown");
+        calls.setGroup(a, disabled);
+        electTheSlave();
+
+        assertEquals(Optional.of(topic("Grown", 4, 6)), calls.topic(b, "Grown"));
+        assertEquals(Optional.of(topic("Closed", 1, 4)), calls.topic(b, "Closed"));
+        assertEquals(Optional.of(disabled), calls.group(b, "Off"));
+        calls.commit(b, "Grown", 10); // of a consumer that has not heard of the reset
+        assertEquals(0, calls.committed(b, "Grown"));
+        assertEquals(Optional.empty(), calls.topic(b, "Gone"));
+        assertEquals(-1, calls.committed(b, "Gone"));
+    }
+
+    @Test
+    void theNextMasterRefusesToCommitWhatWasRolledBack() {
+        startElected();
+        StateCalls.Half half = calls.sendHalf(a, "T", "ID1");
+
+        assertEquals(
+                ResponseCode.SUCCESS, calls.end(a, half, EndTransactionRequestHeader.ROLLBACK));
+        electTheSlave();
+
+        assertEquals(
+                ResponseCode.ILLEGAL_OPERATION,
+                calls.end(b, half, EndTransactionRequestHeader.COMMIT));
+    }
+
+    @Test
+    void aSlaveGetsTablesThatAreLargerThanAFrame() throws IOException {
+        List<TopicConfig> topics =
+                IntStream.range(0, 45_000).mapToObj(i -> topic("T".repeat(120) + i, 1, 6)).toList();
+        byte[] file = TopicConfigTable.of(DataVersion.NONE, topics).toJson();
+        assertTrue(file.length > FrameDecoder.MAX_FRAME_BYTES);
+        Files.write(
+                Files.createDirectories(directory.resolve("a/data/store/config"))
+                        .resolve("topics.json"),
+                file);
+
+        startConfigured();
+
+        String last = topics.get(topics.size() - 1).topicName();
+        await().atMost(Deadline.LONG).until(() -> calls.topic(b, last).isPresent());
+    }
+
+    @Test
+    void aReturningMasterLearnsWhatWasConsumedAtItsSlave() {
+        startConfigured();
+        calls.send(a, "Reset", "", 5);
+        consumeTo(10, "T", 50);
+        group.stop("a");
+        calls.commit(b, "T", 50);
+        calls.commit(b, "Reset", 5);
+        // The slave does not find this master, whose reset is later than the commit.
+        a = group.start("a", "namesrvAddr=").address();
+        calls.resetToStart(a, "Reset");
+        calls.commit(a, "Reset", 0);
+        group.stop("a");
+
+        a = group.startMaster("a").address();
+
+        awaitCommitted(a, "T", 50);
+        awaitCommitted(b, "T", 50);
+        assertEquals(0, calls.committed(a, "Reset"));
+        assertEquals(0, calls.committed(b, "Reset"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRestoredMasterGetsNewerTablesWithTheLogOfItsSlave(boolean hasStamps) throws IOException {
+        startConfigured();
+        calls.send(a, "Old", "", 1);
+        group.stop("a");
+        copy(directory.resolve("a"), directory.resolve("restored"), hasStamps);
+        a = group.startMaster("a").address();
+        group.awaitMaster(group.member("a"), 1);
+        calls.setTopics(a, topic("New", 3, 6));
+        calls.deleteTopic(a, "Old");
+        consumeTo(7, "New", 10);
+        group.stop("a");
+
+        a = group.startMaster("restored").address();
+        group.awaitMaster(group.member("restored"), 1);
+        consumeTo(1, "Later", 1);
+
+        for (String member : List.of(a, b)) {
+            assertEquals(Optional.of(topic("New", 3, 6)), calls.topic(member, "New"));
+            assertEquals(7, calls.committed(member, "New"));
+            assertEquals(Optional.empty(), calls.topic(member, "Old"));
+        }
+    }
+
+    @Test
+    void aDeletionThatNoSlaveGotIsUndoneWithItsMessages() throws InterruptedException {
+        startConfigured();
+        Traffic traffic = new Traffic(group.nameServers());
+        List<String> sent = traffic.send(0, 10);
+        group.stop("b");
+        calls.deleteTopic(a, "Orders");
+        group.stop("a");
+
+        BrokerServer promoted = group.startMaster("b");
+        a = group.startSlave("a", 1).address();
+        group.awaitMaster(promoted, 1);
+        await().atMost(Deadline.LONG).until(() -> calls.topic(a, "Orders").isPresent());
+        group.stop("b");
+
+        assertEquals(sent, traffic.consume(10));
+    }
+
+    private void startConfigured() {
+        a = group.startMaster("a").address();
+        b = group.startSlave("b", 1).address();
+        group.awaitMaster(group.member("a"), 1);
+    }
+
+    private void startElected() {
+        a = group.startElected("a", PATIENT).address();
+        group.awaitMaster(group.member("a"), 0);
+        b = group.startElected("b", PATIENT).address();
+        group.awaitSuccessor(group.member("a"));
+        consumeTo(1, "First", 1); // the slave has its tables
+    }
+
+    private void electTheSlave() {
+        group.admin(
+                "electMaster",
+                "-a",
+                group.controllerAddress(),
+                "-c",
+                "Cluster",
+                "-bn",
+                "group",
+                "-b",
+                "2");
+        group.awaitMaster(group.member("b"), 1);
+    }
+
+    private void consumeTo(long offset, String topic, int messages) {
+        calls.send(a, topic, "", messages);
+        calls.commit(a, topic, offset);
+        awaitCommitted(b, topic, offset);
+    }
+
+    private void awaitCommitted(String member, String topic, long offset) {
+        await().atMost(Deadline.LONG)
+                .untilAsserted(() -> assertEquals(offset, calls.committed(member, topic)));
+    }
+
+    private static TopicConfig topic(String name, int queues, int permission) {
+        return TopicConfig.of(name, queues, queues, permission);
+    }
+
+    private static void copy(Path from, Path to, boolean withStamps) throws IOException {
+        try (Stream<Path> paths = Files.walk(from)) {
+            for (Path path : paths.toList()) {
+                Path copy = Files.copy(path, to.resolve(from.relativize(path)));
+                if (!withStamps && copy.toString().endsWith(".json")) {
+                    Files.writeString(copy, Files.readString(copy).replace("replayFrom", "other"));
+                }
+            }
+        }
+    }
+}
