@@ -19,7 +19,7 @@ import io.apogeemq.remoting.protocol.admin.GetConsumerRunningInfoRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.remoting.transport.RemotingException;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.file.MappedSlice;
 import java.time.Duration;
 import java.util.Optional;
@@ -36,14 +36,14 @@ public final class ClientRelay {
     private final ConsumerGroups consumers;
     private final GroupConfigs groups;
     private final TopicConfigs topics;
-    private final MessageStore store;
+    private final MessageReads store;
     private final BrokerIdentity identity;
 
     public ClientRelay(
             ConsumerGroups consumers,
             GroupConfigs groups,
             TopicConfigs topics,
-            MessageStore store,
+            MessageReads store,
             BrokerIdentity identity) {
         this.consumers = requireNonNull(consumers, "consumers");
         this.groups = requireNonNull(groups, "groups");

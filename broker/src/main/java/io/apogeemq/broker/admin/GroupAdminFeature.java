@@ -44,8 +44,8 @@ public final class GroupAdminFeature {
         MessageStore store = host.store();
         ConsumerGroups consumers = groups.consumers();
 
-var admin = new GroupAdmin(groups.configs(), state.confirmations(), stats.counters());
-host.serve(UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, admin::createOrUpdate, ADMIN, MASTER);
+        var admin = new GroupAdmin(groups.configs(), state.confirmations(), stats.counters());
+        host.serve(UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, admin::createOrUpdate, ADMIN, MASTER);
         host.serve(
                 UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST, admin::createOrUpdateAll, ADMIN, MASTER);
         host.serve(DELETE_SUBSCRIPTIONGROUP, admin::delete, ADMIN, MASTER);

@@ -26,7 +26,7 @@ import io.apogeemq.remoting.protocol.group.GroupList;
 import io.apogeemq.remoting.protocol.namesrv.TopicList;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.MessageReads;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -49,7 +49,7 @@ public final class ProgressAdmin {
     private final ConsumerGroups consumers;
     private final ConsumerOffsets offsets;
     private final TopicConfigs topics;
-    private final MessageStore store;
+    private final MessageReads store;
     private final BrokerStats stats;
     private final BrokerIdentity identity;
 
@@ -57,7 +57,7 @@ public final class ProgressAdmin {
             ConsumerGroups consumers,
             ConsumerOffsets offsets,
             TopicConfigs topics,
-            MessageStore store,
+            MessageReads store,
             BrokerStats stats,
             BrokerIdentity identity) {
         this.consumers = requireNonNull(consumers, "consumers");

@@ -4,7 +4,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.MessageAppends;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.HostAddress;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class MessageCopier {
     private static final Logger log = LoggerFactory.getLogger(MessageCopier.class);
 
-    private final MessageStore store;
+    private final MessageAppends store;
     private final HostAddress storeHost;
     private final ToIntFunction<String> queuesInUse;
     private final LogThrottle warnings = new LogThrottle(Duration.ofMinutes(1), Clock.SYSTEM);
@@ -37,14 +37,14 @@ public final class MessageCopier {
      * @param queuesInUse number of queues of a topic that are read and written; 0 if it is missing
      */
     public MessageCopier(
-            MessageStore store, HostAddress storeHost, ToIntFunction<String> queuesInUse) {
+            MessageAppends store, HostAddress storeHost, ToIntFunction<String> queuesInUse) {
         this.store = store;
         this.storeHost = storeHost;
         this.queuesInUse = queuesInUse;
     }
 
     /**
-     * Stages a copy. As with other messages, it counts after {@link MessageStore#publish}.
+     * Stages a copy. As with other messages, it counts after {@link MessageAppends#publish}.
      *
      * @param receipt filled in
      */

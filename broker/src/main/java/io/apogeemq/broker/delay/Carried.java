@@ -4,7 +4,7 @@ import io.apogeemq.broker.copy.Copy;
 import io.apogeemq.broker.copy.SourceRecord;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.timer.DueTimers;
 import java.util.Optional;
@@ -53,7 +53,7 @@ record Carried(long origin, long wheelMillis) {
     }
 
     /** Notes the carried copies among the timers of a second, each once. */
-    static void findIn(DueTimers due, MessageStore store) {
+    static void findIn(DueTimers due, MessageReads store) {
         for (long at = due.pollCarried(); at >= 0; at = due.pollCarried()) {
             try (MappedSlice slice = store.record(at).orElse(null)) {
                 if (slice != null) {

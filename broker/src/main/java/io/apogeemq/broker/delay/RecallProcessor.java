@@ -14,7 +14,7 @@ import io.apogeemq.remoting.protocol.send.RecallMessageResponseHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.MessageAppends;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.HostAddress;
@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 public final class RecallProcessor implements RequestProcessor {
     private static final byte[] BODY = {'0'}; // as RocketMQ
 
-    private final MessageStore store;
+    private final MessageAppends store;
     private final AckPolicy ackPolicy;
     private final Timers timers;
     private final String brokerName;
@@ -40,7 +40,7 @@ public final class RecallProcessor implements RequestProcessor {
     private final Clock clock;
 
     public RecallProcessor(
-            MessageStore store,
+            MessageAppends store,
             AckPolicy ackPolicy,
             Timers timers,
             BrokerIdentity identity,

@@ -7,7 +7,7 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.replica.BrokerEpochs;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.LogProgress;
 import java.util.Optional;
 
 /**
@@ -19,11 +19,11 @@ import java.util.Optional;
  */
 public final class EpochProcessor implements RequestProcessor {
     private final BrokerIdentity identity;
-    private final MessageStore store;
+    private final LogProgress store;
     private final Optional<LogEpochs> epochs;
 
     /** @param epochs of the log, if a controller elects the master */
-    public EpochProcessor(BrokerIdentity identity, MessageStore store, Optional<LogEpochs> epochs) {
+    public EpochProcessor(BrokerIdentity identity, LogProgress store, Optional<LogEpochs> epochs) {
         this.identity = identity;
         this.store = store;
         this.epochs = epochs;

@@ -18,7 +18,7 @@ import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.SearchOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.read.TimeBoundary;
 import java.time.Duration;
 import java.util.Optional;
@@ -41,7 +41,7 @@ public final class OffsetProcessor {
     private final LogTruncation truncation;
     private final GroupConfigs groups;
     private final TopicConfigs topics;
-    private final MessageStore store;
+    private final MessageReads store;
     private final Executor executor;
     private final LogThrottle staleCommits;
 
@@ -53,7 +53,7 @@ public final class OffsetProcessor {
             LogTruncation truncation,
             GroupConfigs groups,
             TopicConfigs topics,
-            MessageStore store,
+            MessageReads store,
             Executor executor,
             Clock clock) {
         this.offsets = requireNonNull(offsets, "offsets");

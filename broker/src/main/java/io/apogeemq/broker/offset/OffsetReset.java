@@ -16,6 +16,7 @@ import io.apogeemq.remoting.protocol.admin.ResetOffsetBody;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.read.TimeBoundary;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ public final class OffsetReset {
     private final Confirmations confirmations;
     private final GroupConfigs groups;
     private final TopicConfigs topics;
-    private final MessageStore store;
+    private final MessageReads store;
     private final String brokerName;
     private final ConsumerGroups consumers;
     private final BiConsumer<String, String> wakePulls;
@@ -55,7 +56,7 @@ public final class OffsetReset {
             Confirmations confirmations,
             GroupConfigs groups,
             TopicConfigs topics,
-            MessageStore store,
+            MessageReads store,
             String brokerName,
             ConsumerGroups consumers,
             BiConsumer<String, String> wakePulls) {

@@ -3,7 +3,7 @@ package io.apogeemq.broker.offset;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.topic.TopicDependent;
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.MessageReads;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,9 +13,9 @@ import java.util.List;
  */
 public final class TopicOffsets implements TopicDependent {
     private final ConsumerOffsets offsets;
-    private final MessageStore store;
+    private final MessageReads store;
 
-    public TopicOffsets(ConsumerOffsets offsets, MessageStore store) {
+    public TopicOffsets(ConsumerOffsets offsets, MessageReads store) {
         this.offsets = offsets;
         this.store = store;
     }

@@ -19,7 +19,7 @@ import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.ReadRequest;
@@ -49,7 +49,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     private static final int PAGE_BYTES = 4096;
 
     private volatile PullConfig config; // written by: admin
-    private final MessageStore store;
+    private final MessageReads store;
     private final ConsumerOffsets offsets;
     private final ClientOffsets clients;
     private final LogTruncation truncation;
@@ -77,7 +77,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     public PullProcessor(
             PullConfig config,
             BrokerIdentity identity,
-            MessageStore store,
+            MessageReads store,
             LiveConfig live,
             Tables tables,
             LongPollTable longPolls,

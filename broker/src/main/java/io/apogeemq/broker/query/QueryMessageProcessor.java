@@ -7,7 +7,7 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.query.QueryMessageRequestHeader;
 import io.apogeemq.remoting.protocol.query.QueryMessageResponseHeader;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.query.KeyQuery;
 import io.apogeemq.store.query.QueryResult;
@@ -33,9 +33,9 @@ public final class QueryMessageProcessor {
 
     private static final String TAG = "T";
 
-    private final MessageStore store;
+    private final MessageReads store;
 
-    public QueryMessageProcessor(MessageStore store) {
+    public QueryMessageProcessor(MessageReads store) {
         this.store = requireNonNull(store, "store");
     }
 

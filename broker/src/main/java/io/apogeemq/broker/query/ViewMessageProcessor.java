@@ -9,7 +9,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.query.ViewMessageRequestHeader;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.file.MappedSlice;
 import java.util.Arrays;
 import java.util.Optional;
@@ -21,9 +21,9 @@ import java.util.Optional;
  * <p>Threads: the admin executor.
  */
 public final class ViewMessageProcessor {
-    private final MessageStore store;
+    private final MessageReads store;
 
-    public ViewMessageProcessor(MessageStore store) {
+    public ViewMessageProcessor(MessageReads store) {
         this.store = requireNonNull(store, "store");
     }
 

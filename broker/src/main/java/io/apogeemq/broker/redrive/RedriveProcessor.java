@@ -9,7 +9,7 @@ import io.apogeemq.remoting.protocol.redrive.RedriveRequestHeader;
 import io.apogeemq.remoting.protocol.redrive.RedriveStatus;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.LogProgress;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,10 +25,10 @@ public final class RedriveProcessor {
     private static final int MAX_ORDER_BYTES = 64 << 10; // many are kept in memory
 
     private final Redrives redrives;
-    private final MessageStore store;
+    private final LogProgress store;
     private final AckPolicy ackPolicy;
 
-    public RedriveProcessor(Redrives redrives, MessageStore store, AckPolicy ackPolicy) {
+    public RedriveProcessor(Redrives redrives, LogProgress store, AckPolicy ackPolicy) {
         this.redrives = redrives;
         this.store = store;
         this.ackPolicy = ackPolicy;

@@ -105,7 +105,7 @@ public final class MemberStore implements AutoCloseable {
             try (Caller client = machine.client()) {
                 GroupMembers members = members(config, client);
                 CatchUp catchUp = new CatchUp(config.identity(), store, machine);
-new FetchedLog(store, config.configDir()).begin();
+                new FetchedLog(store, config.configDir()).begin();
                 store.follow();
                 store.start();
                 catchUp.run(

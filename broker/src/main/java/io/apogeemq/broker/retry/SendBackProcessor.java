@@ -23,7 +23,7 @@ import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.file.MappedSlice;
 import java.util.Locale;
@@ -43,7 +43,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * itself, or tries again. So a copy that will be delivered is never answered with an error.
  */
 public final class SendBackProcessor implements RequestProcessor {
-    private final MessageStore store;
+    private final MessageReads store;
     private final MessageCopier copier;
     private final RetryRules rules;
     private final TopicConfigs topics;
@@ -58,7 +58,7 @@ public final class SendBackProcessor implements RequestProcessor {
      * @param slow for what waits for the disk
      */
     public SendBackProcessor(
-            MessageStore store,
+            MessageReads store,
             MessageCopier copier,
             RetryRules rules,
             TopicConfigs topics,

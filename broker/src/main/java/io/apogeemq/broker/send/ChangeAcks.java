@@ -3,7 +3,7 @@ package io.apogeemq.broker.send;
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.LogProgress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,12 +21,12 @@ import java.util.function.Supplier;
 public final class ChangeAcks implements Confirmations {
     private static final Duration TIMEOUT = Duration.ofSeconds(4); // mqadmin waits for 5
 
-    private final MessageStore store;
+    private final LogProgress store;
     private final Supplier<Replicas> replicas;
     private final ScheduledExecutorService timer;
 
     public ChangeAcks(
-            MessageStore store, Supplier<Replicas> replicas, ScheduledExecutorService timer) {
+            LogProgress store, Supplier<Replicas> replicas, ScheduledExecutorService timer) {
         this.store = store;
         this.replicas = replicas;
         this.timer = timer;

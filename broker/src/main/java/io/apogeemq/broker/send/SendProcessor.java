@@ -20,7 +20,7 @@ import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.MessageAppends;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.BatchAppendRequest;
@@ -53,7 +53,7 @@ public final class SendProcessor implements RequestProcessor {
     private static final int MOST_TIMERS_IN_A_SECOND = 1_000_000;
 
     private volatile SendConfig config; // written by: admin
-    private final MessageStore store;
+    private final MessageAppends store;
     private final TopicConfigs topics;
     private final AutoCreate autoCreate;
     private final RetryRules retries;
@@ -76,7 +76,7 @@ public final class SendProcessor implements RequestProcessor {
     public SendProcessor(
             SendConfig config,
             BrokerIdentity identity,
-            MessageStore store,
+            MessageAppends store,
             TopicConfigs topics,
             LiveConfig live,
             BrokerStats stats,

@@ -3,7 +3,7 @@ package io.apogeemq.broker.state;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.common.topic.TopicName;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.MessageReads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -25,13 +25,13 @@ final class StateReader {
         void apply(List<StateEntry> entries, long startOffset, long endOffset);
     }
 
-    private final MessageStore store;
+    private final MessageReads store;
     private final StateRecords records = new StateRecords();
     private long next; // queue offset
     private long changeStart; // physical offset
 
     /** Begins at a physical offset. */
-    StateReader(MessageStore store, long from) {
+    StateReader(MessageReads store, long from) {
         this.store = store;
         next = store.minOffset(TOPIC, 0);
         for (long end = store.maxOffset(TOPIC, 0); next < end; ) {

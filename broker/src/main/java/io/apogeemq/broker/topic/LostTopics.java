@@ -3,7 +3,7 @@ package io.apogeemq.broker.topic;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.MessageReads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -23,7 +23,7 @@ final class LostTopics {
 
     /** The topics that have queues, but are neither configured nor deleted. */
     static List<TopicConfig> of(
-            MessageStore store, TopicConfigs configured, Predicate<String> isDeleted) {
+            MessageReads store, TopicConfigs configured, Predicate<String> isDeleted) {
         List<TopicConfig> topics = new ArrayList<>();
         store.queueCounts()
                 .forEach(

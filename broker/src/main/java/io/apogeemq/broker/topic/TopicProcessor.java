@@ -23,7 +23,7 @@ import io.apogeemq.remoting.protocol.topic.TopicOffset;
 import io.apogeemq.remoting.protocol.topic.TopicStatsTable;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.append.AppendRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +52,7 @@ public final class TopicProcessor {
     private final Confirmations confirmations;
     private final Executor admin;
     private final SystemTopics systemTopics;
-    private final MessageStore store;
+    private final MessageReads store;
     private final BrokerStats stats;
     private final String brokerName;
     private final Supplier<CompletableFuture<Void>> routesUpdated;
@@ -67,7 +67,7 @@ public final class TopicProcessor {
             Confirmations confirmations,
             Executor admin,
             SystemTopics systemTopics,
-            MessageStore store,
+            MessageReads store,
             BrokerStats stats,
             String brokerName,
             Supplier<CompletableFuture<Void>> routesUpdated) {

@@ -11,7 +11,7 @@ import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.file.MappedSlice;
 import java.util.Optional;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class EndTransactionProcessor implements RequestProcessor {
     private static final Logger log = LoggerFactory.getLogger(EndTransactionProcessor.class);
 
-    private final MessageStore store;
+    private final MessageReads store;
     private final HalfMessages halves;
     private final HalfReader reader;
     private final HalfEnding ending;
@@ -43,7 +43,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
     private final LogThrottle refusals;
 
     EndTransactionProcessor(
-            MessageStore store,
+            MessageReads store,
             HalfMessages halves,
             HalfReader reader,
             HalfEnding ending,
