@@ -59,6 +59,11 @@ public final class Install {
 
     /** Unpacks the archive into a new folder. */
     public static Install in(Path folder) {
+        return in(folder, archive());
+    }
+
+    /** The same for the archive of any release. */
+    public static Install in(Path folder, Path archive) {
         try {
             Files.createDirectories(folder);
             try (OsProcess tar =
@@ -66,12 +71,7 @@ public final class Install {
                             "tar",
                             folder,
                             Map.of(),
-                            List.of(
-                                    "tar",
-                                    "-xzf",
-                                    archive().toString(),
-                                    "-C",
-                                    folder.toString()))) {
+                            List.of("tar", "-xzf", archive.toString(), "-C", folder.toString()))) {
                 if (tar.awaitExit(Deadline.LONG) != 0) {
                     throw new AssertionError("cannot unpack the archive: " + tar);
                 }

@@ -16,12 +16,12 @@ import java.util.stream.Stream;
  */
 public final class ServerProcess implements AutoCloseable {
     private final Host host;
-    private final Install install;
     private final String script;
     private final Path folder;
     private final int port;
     private final Path configFile;
     private final String javaOptions;
+    private Install install;
     private OsProcess process;
     private int starts;
 
@@ -170,6 +170,13 @@ public final class ServerProcess implements AutoCloseable {
         if (exitCode != 0) {
             throw new AssertionError("exit code " + exitCode + " after SIGTERM: " + process);
         }
+    }
+
+    /** Stops, and starts from another install. */
+    public void upgradeTo(Install next) {
+        stop();
+        install = next;
+        start();
     }
 
     /** Ends at once, without a chance to write anything. */

@@ -16,6 +16,7 @@ import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -168,6 +169,24 @@ class ConfirmedChangesTest {
         group.stop("b");
 
         assertEquals(sent, traffic.consume(10));
+    }
+
+    @Test
+    void anIdleMasterAppendsNothing() {
+        startElected();
+        calls.setGroup(a, SubscriptionGroupConfig.builder("G").retryMaxTimes(3).build());
+        consumeTo(2, "First", 1);
+        String end = group.rows(group.member("a")).get("commitLogMaxOffset");
+
+        await().during(Duration.ofSeconds(3))
+                .pollInterval(Duration.ofMillis(200))
+                .atMost(Deadline.LONG)
+                .untilAsserted(
+                        () -> {
+                            calls.commit(a, "First", 2); // as idle consumers do
+                            assertEquals(
+                                    end, group.rows(group.member("a")).get("commitLogMaxOffset"));
+                        });
     }
 
     private void startConfigured() {
