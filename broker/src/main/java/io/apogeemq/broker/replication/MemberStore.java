@@ -176,6 +176,7 @@ public final class MemberStore implements AutoCloseable {
         files.delete(progress);
         files.delete(new AtomicFile(progress).backupPath());
         files.forceDirectory(config.configDir());
+        closed.undoDeletionsBehind(logEnd);
         closed.truncate(logEnd);
     }
 

@@ -268,7 +268,10 @@ final class ReplicaConnection implements AutoCloseable {
     }
 
     private void ended(Throwable cause) {
-        end(cause instanceof IOException ? cause.getMessage() : cause.toString());
+        end(
+                cause instanceof IOException && cause.getMessage() != null
+                        ? cause.getMessage()
+                        : cause.toString());
     }
 
     private void end(String why) {

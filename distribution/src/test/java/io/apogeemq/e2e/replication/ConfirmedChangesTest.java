@@ -137,6 +137,7 @@ class ConfirmedChangesTest {
         copy(directory.resolve("a"), directory.resolve("restored"), hasStamps);
         a = group.startMaster("a").address();
         group.awaitMaster(group.member("a"), 1);
+        consumeTo(1, "First", 1); // later commits reach the slave in the log, not in its snapshot
         calls.setTopics(a, topic("New", 3, 6));
         calls.deleteTopic(a, "Old");
         consumeTo(7, "New", 10);
@@ -153,19 +154,30 @@ class ConfirmedChangesTest {
         }
     }
 
-    @Test
-    void aDeletionThatNoSlaveGotIsUndoneWithItsMessages() throws InterruptedException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDeletionThatNoSlaveGotIsUndoneWithItsMessages(boolean isCreatedAgain)
+            throws InterruptedException {
         startConfigured();
         Traffic traffic = new Traffic(group.nameServers());
         List<String> sent = traffic.send(0, 10);
+        calls.send(a, "Other", "", 1);
         group.stop("b");
         calls.deleteTopic(a, "Orders");
+        if (isCreatedAgain) {
+            calls.send(a, "Orders", "WAIT\1false", 2);
+        }
         group.stop("a");
 
         BrokerServer promoted = group.startMaster("b");
         a = group.startSlave("a", 1).address();
         group.awaitMaster(promoted, 1);
-        await().atMost(Deadline.LONG).until(() -> calls.topic(a, "Orders").isPresent());
+        calls.send(promoted.address(), "Later", "", 1);
+        await().atMost(Deadline.LONG)
+                .until(
+                        () ->
+                                calls.topic(a, "Later").isPresent()
+                                        && calls.topic(a, "Orders").isPresent());
         group.stop("b");
 
         assertEquals(sent, traffic.consume(10));

@@ -133,6 +133,20 @@ public final class QueueRegistry {
                     .toList();
         }
 
+        /** A copy that knows nothing of the topics that were deleted behind a physical offset. */
+        public Content withoutDeletionsBehind(long physicalOffset) {
+            Set<String> undone =
+                    deletedTopics.stream()
+                            .filter(d -> d.belowPhysicalOffset() > physicalOffset)
+                            .map(Deleted::topic)
+                            .collect(Collectors.toSet());
+            return new Content(
+                    asOfPhysicalOffset,
+                    pageCacheId,
+                    queues.stream().filter(q -> !undone.contains(q.topic())).toList(),
+                    deletedTopics.stream().filter(d -> !undone.contains(d.topic())).toList());
+        }
+
         /** A copy without the queue lengths, for queues that another broker has changed. */
         public Content withoutLengths() {
             return new Content(0, "", numbers(), deletedTopics);

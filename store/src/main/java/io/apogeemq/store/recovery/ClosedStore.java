@@ -4,6 +4,7 @@ import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.store.StoreConfig;
 import io.apogeemq.store.StoreException;
 import io.apogeemq.store.checkpoint.AbortMarker;
+import io.apogeemq.store.checkpoint.QueueRegistry;
 import io.apogeemq.store.checkpoint.StoreCheckpoint;
 import io.apogeemq.store.commitlog.LogFile;
 import io.apogeemq.store.commitlog.LogPeek;
@@ -114,6 +115,23 @@ public final class ClosedStore {
             cut(log, logEnd);
         } finally {
             lock.close();
+        }
+    }
+
+    /**
+     * Brings back the topics that were deleted behind an offset, for a replica whose master never got
+     * that far. If there are any, the next start builds the queues from the whole log.
+     */
+    public void undoDeletionsBehind(long logEnd) throws IOException {
+        QueueRegistry registry = new QueueRegistry(files, layout.queuesFile());
+        QueueRegistry.Content known = registry.readOrEmpty();
+        List<LogFile> log = LogFile.of(files, layout.commitLogDir());
+        QueueRegistry.Content undone = known.withoutDeletionsBehind(logEnd);
+        if (!log.isEmpty() && !undone.equals(known)) {
+            new AbortMarker(files, layout.abortFile()).putAsAfterPowerCut();
+            StoreCheckpoint.read(files, layout.checkpointFile())
+                    .distrustQueues(log.get(0).firstOffset());
+            registry.write(undone);
         }
     }
 

@@ -4,6 +4,7 @@ import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
+import java.math.BigInteger;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -28,7 +29,7 @@ public record ControllerHeartbeatRequestHeader(
         Set<Long> eligible)
         implements CommandHeader {
 
-    private static final Pattern ID = Pattern.compile("[0-9]{1,18}");
+    private static final Pattern ID = Pattern.compile("-?[0-9]{1,19}");
     private static final int MAX_IDS = 16; // members of a group
 
     /** Whether a broker can lead its group. */
@@ -86,7 +87,7 @@ public record ControllerHeartbeatRequestHeader(
         return ID.matcher(separated)
                 .results()
                 .limit(MAX_IDS)
-                .map(it -> Long.valueOf(it.group()))
+                .map(it -> new BigInteger(it.group()).longValue())
                 .collect(Collectors.toSet());
     }
 
