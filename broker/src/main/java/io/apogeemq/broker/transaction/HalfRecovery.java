@@ -6,6 +6,7 @@ import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;
+import io.apogeemq.store.read.TimeBoundary;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Set;
@@ -61,12 +62,18 @@ final class HalfRecovery {
         }
         halves.load(from, end);
         if (from < end) {
-            long firstOp =
-                    saved(TopicName.TRANSACTION_OP, store.maxOffset(TopicName.TRANSACTION_OP, 0));
-            store.readToEnd(TopicName.TRANSACTION_OP, 0, firstOp, this::apply);
+            store.readToEnd(TopicName.TRANSACTION_OP, 0, firstOp(from), this::apply);
             findCopies(recordedBelow);
             log.info("open transactions found count={} queueOffset={}", halves.openCount(), from);
         }
+    }
+
+    /** A power cut can keep the saved op offset and take the half offset that belongs to it. */
+    private long firstOp(long firstHalf) {
+        String topic = TopicName.TRANSACTION_OP;
+        long stored = store.storeTimestamp(TopicName.TRANSACTION_HALF, 0, firstHalf);
+        long sinceThen = Math.max(0, store.offsetByTime(topic, 0, stored, TimeBoundary.LOWER));
+        return Math.min(sinceThen, saved(topic, store.maxOffset(topic, 0)));
     }
 
     private long saved(String topic, long end) {
