@@ -31,11 +31,11 @@ class BackgroundFailuresTest {
     void namesEachTaskThatCannotWriteItsFiles() {
         try (BrokerFixture broker =
                 new BrokerFixture(files, directory, "flushConsumerOffsetInterval=20")) {
-            broker.createTopic("T", 1, 6);
             assertEquals("none", broker.status().get(TASKS));
 
             files.broken =
                     List.of("timerlog", "consumerOffset.json", "subscriptionGroup.json", "/index/");
+            broker.createTopic("T", 1, 6);
             broker.send("T", 0, "TIMER_DELAY_MS\u00011000\2KEYS\1key\2");
             broker.call(
                     RequestCode.UPDATE_CONSUMER_OFFSET,

@@ -127,7 +127,10 @@ class DegradedAnswersTest {
         Answer rolledBack =
                 broker.call(Appends.end(toRollBack, "PG", EndTransactionRequestHeader.ROLLBACK));
         Answer contradicted = broker.call(Appends.end(toRollBack, "PG", COMMIT));
-        checks.add(() -> assertEquals(ResponseCode.SUCCESS, rolledBack.code(), "rollback"));
+        // A failed store can't record the rollback, so it is not known to last.
+        int rollback =
+                trouble == Trouble.FAILED_STORE ? ResponseCode.SYSTEM_ERROR : ResponseCode.SUCCESS;
+        checks.add(() -> assertEquals(rollback, rolledBack.code(), "rollback"));
         checks.add(() -> assertEquals(ResponseCode.ILLEGAL_OPERATION, contradicted.code()));
         checks.add(() -> assertEquals(0, broker.maxOffset("Rollback", 0)));
         answers.forEach(BrokerFixture::get);
@@ -173,7 +176,9 @@ class DegradedAnswersTest {
             slave = new PausingSlave(broker);
             soon(() -> slavesInSync() == 1);
         }
-        broker.createTopic("T", 1, 6);
+        for (String topic : List.of("T", "%RETRY%G", "%DLQ%G")) {
+            broker.createTopic(topic, 1, 6);
+        }
     }
 
     private MessageExt consumed() {

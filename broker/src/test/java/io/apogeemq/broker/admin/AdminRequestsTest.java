@@ -13,6 +13,7 @@ import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
@@ -326,9 +327,11 @@ class AdminRequestsTest {
     void findsAMessageOnlyWhereOneStarts() {
         sendAndWait("T", 2);
 
-        assertEquals(0, view(0).code());
-        MessageExt first = RecordDecoder.decode(ByteBuffer.wrap(view(0).body()));
-        assertEquals("T", first.topic());
+        long at = broker.pull("T", 0, 0).messages().get(0).physicalOffset();
+        assertEquals("T", RecordDecoder.decode(ByteBuffer.wrap(view(at).body())).topic());
+        MessageExt state = RecordDecoder.decode(ByteBuffer.wrap(view(0).body()));
+        assertEquals(TopicName.BROKER_STATE, state.topic());
+        assertArrayEquals(new byte[state.body().length], state.body(), "tables are not shown");
         for (long garbage : new long[] {7, -1, 99_999_999, Long.MAX_VALUE, Long.MIN_VALUE}) {
             Answer answer = view(garbage);
             assertEquals(ResponseCode.SYSTEM_ERROR, answer.code());
@@ -364,6 +367,7 @@ class AdminRequestsTest {
                                     Duration.ofSeconds(10)))
                     .release();
 
+            long at = broker.pull("T", 0, 0).messages().get(0).physicalOffset();
             Answer running = runningInfo("192.0.2.2@push");
             Answer consumed =
                     broker.call(
@@ -371,14 +375,14 @@ class AdminRequestsTest {
                             new ConsumeMessageDirectlyRequestHeader(
                                     "CG_goldenJ5",
                                     "192.0.2.2@push",
-                                    MessageId.text(new byte[] {127, 0, 0, 1}, 10911, 0),
+                                    MessageId.text(new byte[] {127, 0, 0, 1}, 10911, at),
                                     "",
                                     "T",
                                     0,
                                     0));
 
             assertArrayEquals(info, running.body());
-            assertArrayEquals(view(0).body(), consumed.body());
+            assertArrayEquals(view(at).body(), consumed.body());
         }
     }
 

@@ -134,7 +134,7 @@ class DelayLevelsTest {
     }
 
     @Test
-    void keepsWhatIsDueForADeletedTopicUntilItIsCreatedAgain() {
+    void whatIsDueForADeletedTopicIsDroppedAndHoldsNothingUp() {
         try (BrokerFixture broker = new BrokerFixture(directory)) {
             broker.createTopic("Gone", 1, 6);
             broker.createTopic("There", 1, 6);
@@ -145,7 +145,7 @@ class DelayLevelsTest {
 
             broker.createTopic("Gone", 1, 6);
 
-            assertEquals(1, broker.pullStored("Gone", 0, 0).messages().size());
+            assertEquals(0, broker.maxOffset("Gone", 0));
         }
     }
 

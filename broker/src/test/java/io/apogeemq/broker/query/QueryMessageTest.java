@@ -83,7 +83,9 @@ class QueryMessageTest {
         Answer none = query("other", 32, false);
 
         assertEquals(ResponseCode.QUERY_NOT_FOUND, none.code());
-        assertEquals(0, none.number("indexLastUpdatePhyoffset"));
+        assertEquals(
+                query("k", 32, false).messages().get(0).physicalOffset(),
+                none.number("indexLastUpdatePhyoffset"));
         assertTrue(none.number("indexLastUpdateTimestamp") > 0);
         assertTrue(none.remark().contains("'other'"), none.remark());
     }
