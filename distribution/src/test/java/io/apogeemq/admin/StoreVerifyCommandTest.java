@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The command storeVerify against a broker that is at work. */
 class StoreVerifyCommandTest {
     private static final int MESSAGES = 20;
+    private static final int RECORDS = MESSAGES + 1; // with the creation of their topic
 
     @TempDir Path home;
     private StandaloneServer server;
@@ -45,7 +46,7 @@ class StoreVerifyCommandTest {
 
         assertEquals(0, run.exitCode(), run.err());
         assertTrue(run.outLines().get(0).contains(": complete, started "), run.out());
-        assertTrue(run.outLines().get(0).contains(MESSAGES + " records in "), run.out());
+        assertTrue(run.outLines().get(0).contains(RECORDS + " records in "), run.out());
         assertEquals("no damage found", run.outLines().get(run.outLines().size() - 1));
     }
 
@@ -81,7 +82,7 @@ class StoreVerifyCommandTest {
                 WireJson.object(run.out().getBytes(StandardCharsets.UTF_8))
                         .requireObject("brokers");
         assertEquals(1, brokers.size());
-        assertTrue(run.out().contains("\"records\":" + MESSAGES), run.out());
+        assertTrue(run.out().contains("\"records\":" + RECORDS), run.out());
     }
 
     @Test

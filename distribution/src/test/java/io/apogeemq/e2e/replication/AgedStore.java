@@ -13,10 +13,12 @@ import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.recovery.ClosedStore;
 import io.apogeemq.store.replica.NextOffset;
+import io.apogeemq.store.verify.StoreRepair;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Makes the empty store of a stopped broker look as after years of use: the log, the timer log, the
@@ -32,6 +34,16 @@ final class AgedStore {
 
     static void age(BrokerConfig broker, long border, List<NextOffset> queues) throws IOException {
         StoreConfig config = broker.store();
+        // The log has only changes of tables, which a clean stop has put into their files.
+        try (Stream<Path> entries = Files.list(config.rootDir())) {
+            for (Path entry : entries.filter(it -> !it.equals(broker.configDir())).toList()) {
+                if (Files.isDirectory(entry)) {
+                    StoreRepair.deleteTree(StoreFiles.onDisk(), entry);
+                } else if (!entry.getFileName().toString().startsWith("brokerIdentity")) {
+                    Files.delete(entry);
+                }
+            }
+        }
         new ClosedStore(config, StoreFiles.onDisk()).beginAt(border - config.commitLogFileBytes());
         try (MessageStore store =
                 MessageStore.open(config, (topic, id, offset, tags, time) -> {}, Clock.SYSTEM)) {

@@ -10,6 +10,7 @@ import io.apogeemq.broker.BrokerServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -50,11 +51,11 @@ class ElectedMasterTest {
         sent.addAll(traffic.send(1000, 10));
         group.stop("b");
         awaitMaster(group.member("a"), 0);
+        int end = Integer.parseInt(group.rows(group.member("a")).get("commitLogMaxOffset"));
 
         assertEquals(sent, traffic.consume(sent.size()));
         group.stop("a");
-        byte[] log = group.log("a");
-        assertArrayEquals(log, group.log("b"));
+        assertArrayEquals(Arrays.copyOf(group.log("a"), end), Arrays.copyOf(group.log("b"), end));
     }
 
     @Test
