@@ -93,8 +93,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
         host = new FeatureHost(config.identity(), live, store.get(), config.configDir(), machine);
         try {
             limitMessageSize(); // a store that was opened again has the limit of the start
-            var takeover =
-                    Takeover.of(host, leadership, config.store().flush(), store.isIncomplete());
+            var takeover = Takeover.of(host, leadership, store.isIncomplete());
 
             // Tables
             var changeAcks =

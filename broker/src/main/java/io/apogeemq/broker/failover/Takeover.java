@@ -2,7 +2,6 @@ package io.apogeemq.broker.failover;
 
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.common.io.DurableFiles;
-import io.apogeemq.store.flush.FlushConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -13,12 +12,12 @@ import java.nio.file.Path;
  * @param isPromoted it is a master that was a slave: the old master may have had messages that never
  *     got here
  * @param mayBeShort it is a master whose consumers may have read more than this log has
- * @param showsUnflushed its consumers see messages that a power cut would take
+ * @param distrustsCrashes it is a configured master: what looks like a crash may be a snapshot, or have
+ *     taken unflushed messages
  */
-public record Takeover(boolean isPromoted, boolean mayBeShort, boolean showsUnflushed) {
+public record Takeover(boolean isPromoted, boolean mayBeShort, boolean distrustsCrashes) {
     /** @param isIncomplete the store may lack messages that other members count on */
-    public static Takeover of(
-            FeatureHost host, Leadership leadership, FlushConfig flush, boolean isIncomplete) {
+    public static Takeover of(FeatureHost host, Leadership leadership, boolean isIncomplete) {
         if (!host.isMaster()) {
             return new Takeover(false, false, false);
         }
@@ -28,8 +27,7 @@ public record Takeover(boolean isPromoted, boolean mayBeShort, boolean showsUnfl
                         ? !leadership.isClean()
                         : isPromoted || host.store().mayHaveLostMessages();
         // An elected master shows consumers only what its in-sync replicas have.
-        boolean showsUnflushed = !leadership.isElected() && !flush.isSync();
-        return new Takeover(isPromoted, mayBeShort || isIncomplete, showsUnflushed);
+        return new Takeover(isPromoted, mayBeShort || isIncomplete, !leadership.isElected());
     }
 
     /** Notes the role on disk. Call once the tables fit it, and before anything is appended. */

@@ -143,7 +143,7 @@ public final class LogTruncation {
         return new LogTruncation(WATCH_TIME, ends, offsets, consumers, clock);
     }
 
-    /** This watch, or a short one if there is none: for a crash under ASYNC_FLUSH without a sign of loss. */
+    /** This watch, or a short one if there is none: for a crash without a sign of loss. */
     public LogTruncation afterCrash(MessageStore store) {
         return isWatching
                 ? this

@@ -116,6 +116,8 @@ public final class OffsetFeature {
                         groups.consumers(),
                         takeover.mayBeShort(),
                         host.clock());
-        return takeover.showsUnflushed() && store.hadCrashed() ? opened.afterCrash(store) : opened;
+        return takeover.distrustsCrashes() && store.hadCrashed()
+                ? opened.afterCrash(store)
+                : opened;
     }
 }

@@ -109,7 +109,6 @@ public final class MasterTables {
     }
 
     private ReplicaTables changedSince(TableVersions known, boolean ofAllQueues) {
-
         // The log end is read last: whatever the tables count lies below it.
         var changedTopics = changed(topics.table(), t -> t.dataVersion(), known.topics());
         var changedGroups = changed(groups.table(), t -> t.dataVersion(), known.groups());
@@ -138,9 +137,12 @@ public final class MasterTables {
         Map<String, SortedMap<Integer, Long>> byTopic = new HashMap<>();
         store.forEachNextOffset(
                 (topic, queueId, next) -> {
-                    if (ofAllQueues
-                            || store.minOffset(topic, queueId) == store.maxOffset(topic, queueId)) {
-                        byTopic.computeIfAbsent(topic, name -> new TreeMap<>()).put(queueId, next);
+                    // The next offset may count a record that is never written.
+                    long end = store.maxOffset(topic, queueId);
+                    long settled = end == 0 && store.wasDeletedAfter(topic, 0) ? next : end;
+                    if (settled > 0 && (ofAllQueues || store.minOffset(topic, queueId) == end)) {
+                        byTopic.computeIfAbsent(topic, name -> new TreeMap<>())
+                                .put(queueId, settled);
                     }
                 });
         return byTopic;
