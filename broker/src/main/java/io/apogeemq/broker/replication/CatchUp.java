@@ -26,6 +26,7 @@ public final class CatchUp {
     private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
     private static final int NAME_SERVER_ATTEMPTS = 3;
+    private static final int SLAVE_ATTEMPTS = 2;
     private static final Duration RETRY = Duration.ofMillis(200);
 
     private final BrokerIdentity identity;
@@ -51,6 +52,9 @@ public final class CatchUp {
         long deadline = clock.nanoTime() + patience.toNanos();
         long before = store.offsets().max();
         Optional<String> problem = fetch(known.slaves());
+        for (int i = 1; i < SLAVE_ATTEMPTS && problem.isPresent(); i++) {
+            problem = fetch(known.slaves());
+        }
         if (problem.isPresent() && !patience.isZero()) {
             log.warn(
                     "the end of the log may be lost, waiting for slaves seconds={} why={}",
@@ -60,6 +64,8 @@ public final class CatchUp {
                 clock.awaitEnd(new CompletableFuture<>(), RETRY);
                 problem = fetch(members.slaves());
             }
+        }
+        if (!patience.isZero() || !known.slaves().isEmpty()) {
             problem.ifPresent(
                     why -> log.warn("a slave can't be asked for the end of the log why={}", why));
         }

@@ -101,17 +101,15 @@ public final class MemberStore implements AutoCloseable {
         }
         openWithoutHole();
         requireNotWiped();
-        if (isSynchronous || isIncomplete || store.mayHaveLostMessages()) {
-            try (Caller client = machine.client()) {
-                GroupMembers members = members(config, client);
-                CatchUp catchUp = new CatchUp(config.identity(), store, machine);
-                new FetchedLog(store, config.configDir()).begin();
-                store.follow();
-                store.start();
-                catchUp.run(
-                        members, isSynchronous && isIncomplete ? SLAVES_TIMEOUT : Duration.ZERO);
-                applyAll();
-            }
+        // Also after a clean stop: the store may be an older copy.
+        try (Caller client = machine.client()) {
+            GroupMembers members = members(config, client);
+            CatchUp catchUp = new CatchUp(config.identity(), store, machine);
+            new FetchedLog(store, config.configDir()).begin();
+            store.follow();
+            store.start();
+            catchUp.run(members, isSynchronous && isIncomplete ? SLAVES_TIMEOUT : Duration.ZERO);
+            applyAll();
         }
     }
 

@@ -39,6 +39,9 @@ import java.util.function.Supplier;
  * <p>Threads: not for io threads. {@code lock} orders all changes, and is not held while waiting for a flush or a replica.
  */
 public final class StateJournal {
+    /** Member of each table's file: the physical offset where its replay begins. */
+    public static final String STAMP = "replayFrom";
+
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_BODY_BYTES = 256 << 10;
     private static final byte[] NO_PROPERTIES = {};

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * <p>Threads: guarded by the lock of the journal, except for {@link #write}.
  */
 final class TableFile {
-    private static final String STAMP = "replayFrom";
+    private static final String STAMP = StateJournal.STAMP;
     private static final long NONE = Long.MAX_VALUE;
 
     /** The content at one moment; a later one has a higher revision or stamp. */

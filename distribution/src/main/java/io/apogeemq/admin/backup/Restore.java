@@ -138,6 +138,8 @@ public final class Restore {
         // A promoted slave creates topics that only the log has, and redirects consumers that are
         // ahead of it.
         files.createMarker(config.configDir().resolve("isSlave"));
+        // A slave that still runs must not lose what is newer than the backup.
+        files.createMarker(config.configDir().resolve("isReplicated"));
         return damagedBytes;
     }
 

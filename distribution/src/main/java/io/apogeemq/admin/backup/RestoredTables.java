@@ -1,6 +1,7 @@
 package io.apogeemq.admin.backup;
 
 import io.apogeemq.broker.delay.TimerProgress;
+import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.common.topic.TopicConfig;
@@ -14,6 +15,7 @@ import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.checkpoint.QueueRegistry;
 import io.apogeemq.store.replica.NextOffset;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,8 +62,8 @@ final class RestoredTables {
             store.raiseNextOffsets(emptyQueues(store));
         }
         Set<String> gone = goneTopics(store);
-        write(configDir.resolve("topics.json"), topics(store, gone));
-        write(configDir.resolve("subscriptionGroup.json"), groups());
+        writeSettings(configDir.resolve("topics.json"), topics(store, gone));
+        writeSettings(configDir.resolve("subscriptionGroup.json"), groups());
         write(configDir.resolve("consumerOffset.json"), offsets(store, gone));
         Optional<DelayOffsetTable> delays = before.flatMap(ReplicaTables::delayOffsets);
         if (delays.isPresent()) {
@@ -70,6 +72,15 @@ final class RestoredTables {
         if (before.isPresent()) {
             new TimerProgress(store).copy(base.timers(), base.logEnd());
         }
+    }
+
+    /** Has the broker replay the changes since the backup before. */
+    private void writeSettings(Path file, JsonBody table) throws IOException {
+        String json = new String(table.toJson(), StandardCharsets.UTF_8);
+        String stamp =
+                before.isEmpty() ? "" : '"' + StateJournal.STAMP + "\":" + base.logEnd() + ',';
+        new AtomicFile(file)
+                .replace(('{' + stamp + json.substring(1)).getBytes(StandardCharsets.UTF_8));
     }
 
     private static void write(Path file, JsonBody table) throws IOException {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Topics, groups, offsets and decisions outlive their master. */
@@ -129,8 +130,9 @@ class ConfirmedChangesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aRestoredMasterGetsNewerTablesWithTheLogOfItsSlave(boolean hasStamps) throws IOException {
+    @CsvSource({"SYNC_MASTER, true", "SYNC_MASTER, false", "ASYNC_MASTER, true"})
+    void aRestoredMasterGetsNewerTablesWithTheLogOfItsSlave(String role, boolean hasStamps)
+            throws IOException {
         startConfigured();
         calls.send(a, "Old", "", 1);
         group.stop("a");
@@ -143,7 +145,8 @@ class ConfirmedChangesTest {
         consumeTo(7, "New", 10);
         group.stop("a");
 
-        a = group.startMaster("restored").address();
+        a = group.start("restored", "brokerRole=" + role).address();
+        assertEquals(Optional.of(topic("New", 3, 6)), calls.topic(a, "New"));
         group.awaitMaster(group.member("restored"), 1);
         consumeTo(1, "Later", 1);
 

@@ -107,6 +107,25 @@ class RestoreTest {
     }
 
     @Test
+    void restoresTheSettingsOfATimeBetweenTwoBackups() {
+        lead("a");
+        createTopic("Orders", 2);
+        backUp();
+        createTopic("Orders", 3);
+        String then = now();
+        createTopic("Orders", 4);
+        backUp();
+        group.stop("a");
+
+        restore("b", "--until", then);
+
+        try (StateCalls calls = new StateCalls()) {
+            assertEquals(
+                    3, calls.topic(lead("b").address(), "Orders").orElseThrow().readQueueNums());
+        }
+    }
+
+    @Test
     void bringsBackATopicThatWasDeletedBeforeTheFirstBackup() throws Exception {
         lead("a");
         List<String> sent = traffic.send(0, 10);
