@@ -3,6 +3,7 @@ package io.apogeemq.admin;
 import io.apogeemq.admin.backup.BackupCommand;
 import io.apogeemq.admin.bench.BenchCommand;
 import io.apogeemq.admin.cluster.BrokerStatus;
+import io.apogeemq.admin.cluster.CleanBrokerMetadata;
 import io.apogeemq.admin.cluster.CleanUp;
 import io.apogeemq.admin.cluster.ClusterList;
 import io.apogeemq.admin.cluster.ControllerMembers;
@@ -78,6 +79,7 @@ final class CommandTable {
                         InSyncSets.command(),
                         Epochs.command(),
                         ElectMaster.command(),
+                        CleanBrokerMetadata.command(),
                         ControllerMembers.show(),
                         ControllerMembers.add(),
                         ControllerMembers.remove(),

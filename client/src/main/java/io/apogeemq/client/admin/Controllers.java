@@ -4,6 +4,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.controller.CleanBrokerDataRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerMemberRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
@@ -54,6 +55,17 @@ public final class Controllers {
                                         new ElectMasterRequestHeader(
                                                 clusterName, brokerName, brokerId, true)))
                         .fields());
+    }
+
+    /** Removes stopped members from a broker group. The ids are separated by ';', empty for all. */
+    public void forgetBrokers(
+            String controller, String clusterName, String brokerName, String ids) {
+        calls.ask(
+                "the removal of broker '" + brokerName + "' " + ids,
+                leader(controller),
+                RemotingCommand.request(
+                        RequestCode.CLEAN_BROKER_DATA,
+                        new CleanBrokerDataRequestHeader(clusterName, brokerName, ids, false)));
     }
 
     /** The members of the group and its leader, as this controller knows them. */

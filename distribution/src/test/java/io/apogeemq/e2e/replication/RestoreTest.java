@@ -190,10 +190,21 @@ class RestoreTest {
         JsonObject second = backUp();
         assertEquals(second.requireLong("logEnd") - firstEnd, second.requireLong("copiedBytes"));
         traffic.send(900, 5);
+        int port = group.member("b").port();
         group.stop("b");
 
         restore("c");
-        group.startElected("c", SETTINGS);
+        // On the old master's address, where the controller can't tell that one has ended.
+        group.startElected("c", "listenPort=" + port, "controllerHeartBeatTimeoutMills=30000");
+        String controller = group.controllerAddress();
+        await().atMost(PATIENCE)
+                .until(
+                        () ->
+                                group.admin("getSyncStateSet", "-a", controller, "-b", "group")
+                                        .contains("brokerId=3"));
+        String[] clean =
+                ("cleanBrokerMetadata -b 1;2 -bn group -c Cluster -a " + controller).split(" ");
+        await().atMost(PATIENCE).untilAsserted(() -> group.admin(clean));
         await().atMost(PATIENCE)
                 .untilAsserted(
                         () ->

@@ -1,0 +1,56 @@
+package io.apogeemq.admin.cluster;
+
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.UsageProblem;
+import java.util.List;
+import org.apache.commons.cli.Options;
+
+/** Makes the controllers forget brokers that will not return. Threads: confined to the main thread. */
+public final class CleanBrokerMetadata {
+
+    private CleanBrokerMetadata() {}
+
+    public static Command command() {
+        return new Command(
+                Subject.CLUSTER,
+                "cleanBrokerMetadata",
+                "make the controllers forget stopped brokers that will not return",
+                new Options()
+                        .addOption(
+                                OptionTexts.required(
+                                        "a", "controllerAddress", "any controller, host:port"))
+                        .addOption(
+                                OptionTexts.required(
+                                        "b",
+                                        "brokerControllerIdsToClean",
+                                        "their ids, separated by ';'"))
+                        .addOption(OptionTexts.required("bn", "brokerName", "their broker name"))
+                        .addOption(OptionTexts.required("c", "clusterName", "their cluster")),
+                List.of("-a localhost:9878 -b 2 -bn broker-a -c DefaultCluster"),
+                CleanBrokerMetadata::run);
+    }
+
+    private static void run(Invocation call) {
+        String name = call.arguments().require("brokerName");
+        String ids = call.arguments().require("brokerControllerIdsToClean");
+        if (!ids.matches("\\d+(;\\d+)*")) {
+            throw new UsageProblem("-b '" + ids + "' must be ids separated by ';', e.g. '1;2'");
+        }
+        call.controllers()
+                .forgetBrokers(
+                        call.arguments().require("controllerAddress"),
+                        call.arguments().require("clusterName"),
+                        name,
+                        ids);
+        call.answer(
+                json ->
+                        json.beginObject()
+                                .member("brokerName", name)
+                                .member("removed", ids)
+                                .endObject(),
+                out -> out.println("removed " + ids + " from " + name));
+    }
+}
