@@ -353,7 +353,10 @@ public final class RetentionTask implements AutoCloseable {
     /** Copies take space before their files give any back: one file, or half of what is free. */
     private static long carryLimit(List<RetentionPlan.Removal> due, DiskUsage logDisk) {
         RetentionPlan.LogFile first = due.get(0).file();
-        long room = Math.max(first.endOffset(), first.firstOffset() + logDisk.usableBytes() / 2);
+        long fileBytes = first.endOffset() - first.firstOffset();
+        long room =
+                first.firstOffset()
+                        + Math.max(1, logDisk.usableBytes() / 2 / fileBytes) * fileBytes;
         return Math.min(room, due.get(due.size() - 1).file().endOffset());
     }
 

@@ -17,13 +17,13 @@ import java.util.zip.CRC32;
  * unit, 52 bytes, big-endian
  *   0  int32  52
  *   4  int64  position of the previous unit of the same second, -1: none
- *  12  int32  flags, see {@link TimerUnit}
+ *  12  int32  flags up to 8, see {@link TimerUnit}
  *  16  int64  time when it was added, in milliseconds
  *  24  int32  milliseconds from then to the due time
  *  28  int64  physical offset of the record
  *  36  int32  length of the record
  *  40  int32  hash of the topic that the message is for
- *  44  int32  0
+ *  44  int32  higher flags, which RocketMQ would take for the end of the log at 12; it writes 0
  *  48  int32  CRC-32 of bytes 0..47; RocketMQ writes 0 and does not set the flag for it
  *
  * end of a file, where less than 68 bytes are left
@@ -122,10 +122,10 @@ final class TimerLog implements AutoCloseable {
         }
         int at = unwritten.position();
         unwritten.putInt(UNIT_BYTES).putLong(previous);
-        unwritten.putInt(unit.flags() | TimerUnit.HAS_CHECKSUM);
+        unwritten.putInt((unit.flags() & TimerUnit.LOW_FLAGS) | TimerUnit.HAS_CHECKSUM);
         unwritten.putLong(unit.addedMillis()).putInt(unit.delayMillis());
         unwritten.putLong(unit.physicalOffset()).putInt(unit.recordBytes());
-        unwritten.putInt(unit.topicHash()).putInt(0);
+        unwritten.putInt(unit.topicHash()).putInt(unit.flags() & ~TimerUnit.LOW_FLAGS);
         unwritten.putInt(checksumOf(unwritten, at));
         long position = end;
         end += UNIT_BYTES;

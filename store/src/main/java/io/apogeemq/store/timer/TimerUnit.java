@@ -25,6 +25,7 @@ final class TimerUnit {
     static final int RECALL = 4;
     static final int HAS_CHECKSUM = 8;
     static final int CARRIED = 16;
+    static final int LOW_FLAGS = 15;
 
     private long previous;
     private int flags;
@@ -53,7 +54,7 @@ final class TimerUnit {
     /** Returns whether the content is possible. */
     boolean read(ByteBuffer buffer, int at) {
         previous = buffer.getLong(at + 4);
-        flags = buffer.getInt(at + 12);
+        flags = buffer.getInt(at + 12) | buffer.getInt(at + 44);
         addedMillis = buffer.getLong(at + 16);
         delayMillis = buffer.getInt(at + 24);
         physicalOffset = buffer.getLong(at + 28);

@@ -4,8 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.file.StoreLayout;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +34,22 @@ class TimerLogTest {
                 assertEquals(111, unit.physicalOffset());
             }
         }
+    }
+
+    /** RocketMQ's broker takes a larger value for the end of the log. */
+    @Test
+    void keepsTheFlagsThatRocketMqReadsWithinFourBits() throws IOException {
+        try (TimerLog log = newLog()) {
+            unit.set(TimerUnit.MESSAGE | TimerUnit.CARRIED, 1000, 2000, 0, 100, 7);
+            log.append(unit, TimerLog.NONE);
+            log.write();
+
+            TimerUnit read = new TimerUnit();
+            assertTrue(log.read(0, read));
+            assertEquals(TimerUnit.CARRIED, read.flags() & TimerUnit.CARRIED);
+        }
+        byte[] file = Files.readAllBytes(directory.resolve(StoreLayout.segmentName(0)));
+        assertEquals(TimerUnit.MESSAGE | TimerUnit.HAS_CHECKSUM, ByteBuffer.wrap(file).getInt(12));
     }
 
     private void write(long position, long physicalOffset) throws IOException {
