@@ -6,6 +6,7 @@ import io.apogeemq.broker.admin.RoleChange;
 import io.apogeemq.broker.backup.BackupFeature;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.config.RetentionKeys;
+import io.apogeemq.broker.copyjob.CopyJobFeature;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.failover.Election;
 import io.apogeemq.broker.failover.FailoverFeature;
@@ -14,12 +15,14 @@ import io.apogeemq.broker.failover.Master;
 import io.apogeemq.broker.failover.Takeover;
 import io.apogeemq.broker.feature.ClientPorts;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.flow.FlowFeature;
 import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.growth.GrowthFeature;
+import io.apogeemq.broker.lag.LagFeature;
 import io.apogeemq.broker.lock.LockFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.pull.PullFeature;
 import io.apogeemq.broker.query.QueryFeature;
-import io.apogeemq.broker.redrive.RedriveFeature;
 import io.apogeemq.broker.registration.NamesrvRegistration;
 import io.apogeemq.broker.registration.RegistrationFeature;
 import io.apogeemq.broker.replication.FollowerFeature;
@@ -59,6 +62,8 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
     private final ReplicationFeature replication;
     private final DelayFeature delays;
     private final PullFeature pulls;
+    private final CopyJobFeature copyJobs;
+    private final GrowthFeature growth;
     private final FollowerFeature follower;
     private final ClientPorts ports;
     private final RegistrationFeature registration;
@@ -133,9 +138,10 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             var needs =
                     delays.timers()
                             .map(it -> new Needs(acks.get(), transactions.open(), it::count));
-            var sends = new SendFeature(host, () -> config.send(), topics, groups, stats, needs);
+            var flow = new FlowFeature(host, state, topics, groups, stats);
+            var sends =
+                    new SendFeature(host, () -> config.send(), topics, groups, stats, flow, needs);
             new RetryFeature(host, topics, groups, offsets, delays, sends, acks);
-            new RedriveFeature(host, topics, delays, acks);
             pulls =
                     new PullFeature(
                             host,
@@ -144,7 +150,30 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             groups,
                             offsets,
                             stats,
+                            flow,
                             replication::slavesRead);
+            copyJobs =
+                    new CopyJobFeature(
+                            host,
+                            state,
+                            topics,
+                            groups,
+                            offsets,
+                            delays,
+                            pulls,
+                            acks,
+                            before.map(it -> it.copyJobs));
+            growth =
+                    new GrowthFeature(
+                            host,
+                            state,
+                            topics,
+                            groups,
+                            offsets,
+                            stats,
+                            delays,
+                            transactions,
+                            before.map(it -> it.growth));
             new QueryFeature(host);
             follower =
                     new FollowerFeature(
@@ -162,6 +191,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             new FailoverFeature(host, election);
             new BackupFeature(host, follower.tables());
             new BrokerAdminFeature(host, stats, delays, follower, roles);
+            new LagFeature(host, topics, groups, offsets, stats, delays, pulls);
             new GroupAdminFeature(host, state, topics, groups, offsets, pulls, stats);
 
             // Clients come last and leave first. Nothing below declares a request.

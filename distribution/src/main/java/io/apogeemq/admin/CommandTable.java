@@ -14,6 +14,9 @@ import io.apogeemq.admin.cluster.InSyncSets;
 import io.apogeemq.admin.cluster.StatsAll;
 import io.apogeemq.admin.cluster.StoreVerify;
 import io.apogeemq.admin.cluster.UpdateBrokerConfig;
+import io.apogeemq.admin.divert.DivertCommands;
+import io.apogeemq.admin.flow.FlowCommands;
+import io.apogeemq.admin.group.BacklogCommands;
 import io.apogeemq.admin.group.BrokerConsumeStats;
 import io.apogeemq.admin.group.ConsumerConnections;
 import io.apogeemq.admin.group.ConsumerProgress;
@@ -22,6 +25,7 @@ import io.apogeemq.admin.group.GetConsumerConfig;
 import io.apogeemq.admin.group.ProducerConnections;
 import io.apogeemq.admin.group.ResetOffset;
 import io.apogeemq.admin.group.UpdateSubGroup;
+import io.apogeemq.admin.growth.GrowthCommands;
 import io.apogeemq.admin.message.ConsumeMessage;
 import io.apogeemq.admin.message.ListDeadLetters;
 import io.apogeemq.admin.message.QueryMessageById;
@@ -58,53 +62,59 @@ final class CommandTable {
     }
 
     static CommandTable complete() {
-        return new CommandTable(
-                List.of(
-                        UpdateTopic.command(),
-                        DeleteTopic.command(),
-                        TopicList.command(),
-                        TopicRoute.command(),
-                        TopicStatus.command(),
-                        UpdateSubGroup.command(),
-                        DeleteSubGroup.command(),
-                        ConsumerProgress.command(),
-                        ConsumerConnections.command(),
-                        ProducerConnections.command(),
-                        GetConsumerConfig.command(),
-                        BrokerConsumeStats.command(),
-                        ResetOffset.command(),
-                        ClusterList.command(),
-                        BrokerStatus.command(),
-                        HaStatusCommand.command(),
-                        InSyncSets.command(),
-                        Epochs.command(),
-                        ElectMaster.command(),
-                        CleanBrokerMetadata.command(),
-                        ControllerMembers.show(),
-                        ControllerMembers.add(),
-                        ControllerMembers.remove(),
-                        Migrate.command(),
-                        StatsAll.command(),
-                        BrokerStatus.ofSettings(),
-                        UpdateBrokerConfig.command(),
-                        StoreVerify.command(),
-                        BackupCommand.command(),
-                        CleanUp.ofExpiredLog(),
-                        CleanUp.ofExpiredQueues(),
-                        SendMessage.command(),
-                        ConsumeMessage.command(),
-                        QueryMessageById.command(),
-                        QueryMessageByKey.command(),
-                        QueryMessageByUniqueKey.command(),
-                        QueryMessageTrace.command(),
-                        TimerList.command(),
-                        TimerRecall.command(),
-                        TransactionList.command(),
-                        ResumeTransaction.command(),
-                        ListDeadLetters.command(),
-                        ShowDeadLetter.command(),
-                        RedriveDeadLetters.command(),
-                        BenchCommand.command()));
+        List<Command> all =
+                new java.util.ArrayList<>(
+                        List.of(
+                                UpdateTopic.command(),
+                                DeleteTopic.command(),
+                                TopicList.command(),
+                                TopicRoute.command(),
+                                TopicStatus.command(),
+                                UpdateSubGroup.command(),
+                                DeleteSubGroup.command(),
+                                ConsumerProgress.command(),
+                                ConsumerConnections.command(),
+                                ProducerConnections.command(),
+                                GetConsumerConfig.command(),
+                                BrokerConsumeStats.command(),
+                                ResetOffset.command(),
+                                ClusterList.command(),
+                                BrokerStatus.command(),
+                                HaStatusCommand.command(),
+                                InSyncSets.command(),
+                                Epochs.command(),
+                                ElectMaster.command(),
+                                CleanBrokerMetadata.command(),
+                                ControllerMembers.show(),
+                                ControllerMembers.add(),
+                                ControllerMembers.remove(),
+                                Migrate.command(),
+                                StatsAll.command(),
+                                BrokerStatus.ofSettings(),
+                                UpdateBrokerConfig.command(),
+                                StoreVerify.command(),
+                                BackupCommand.command(),
+                                CleanUp.ofExpiredLog(),
+                                CleanUp.ofExpiredQueues(),
+                                SendMessage.command(),
+                                ConsumeMessage.command(),
+                                QueryMessageById.command(),
+                                QueryMessageByKey.command(),
+                                QueryMessageByUniqueKey.command(),
+                                QueryMessageTrace.command(),
+                                TimerList.command(),
+                                TimerRecall.command(),
+                                TransactionList.command(),
+                                ResumeTransaction.command(),
+                                ListDeadLetters.command(),
+                                ShowDeadLetter.command(),
+                                RedriveDeadLetters.command(),
+                                BenchCommand.command()));
+        all.addAll(FlowCommands.all());
+        all.addAll(BacklogCommands.all());
+        all.addAll(DivertCommands.all());
+        all.addAll(GrowthCommands.all());
+        return new CommandTable(all);
     }
 
     List<Command> commands() {

@@ -5,6 +5,7 @@ public enum Subject {
     TOPICS("Topics"),
     GROUPS("Consumer groups"),
     CLUSTER("Cluster and brokers"),
+    SCALING("Peaks, backlog and growth"),
     MESSAGES("Messages"),
     MEASURING("Measuring");
 

@@ -6,6 +6,7 @@ import static io.apogeemq.remoting.code.RequestCode.LITE_PULL_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.PULL_MESSAGE;
 
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.flow.FlowFeature;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.stats.StatsFeature;
@@ -25,6 +26,7 @@ public final class PullFeature {
             GroupFeature groups,
             OffsetFeature offsets,
             StatsFeature stats,
+            FlowFeature flow,
             BooleanSupplier slavesRead) {
         longPolls = new LongPollTable(config.get());
         topics.configs().addListener(longPolls);

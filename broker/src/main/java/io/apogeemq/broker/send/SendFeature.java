@@ -10,6 +10,7 @@ import static io.apogeemq.remoting.code.RequestCode.SEND_REPLY_MESSAGE_V2;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.flow.FlowFeature;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.group.RetryRules;
 import io.apogeemq.broker.stats.StatsFeature;
@@ -35,6 +36,7 @@ public final class SendFeature {
             TopicFeature topics,
             GroupFeature groups,
             StatsFeature stats,
+            FlowFeature flow,
             Optional<Needs> needs) {
         this.host = host;
         this.config = config;
@@ -43,9 +45,10 @@ public final class SendFeature {
 
         var sends = needs.map(it -> newSends(topics, stats, it));
         var replies = sends.map(this::newReplies);
-        host.serve(SEND_MESSAGE, sends, IO, MASTER);
-        host.serve(SEND_MESSAGE_V2, sends, IO, MASTER);
-        host.serve(SEND_BATCH_MESSAGE, sends, IO, MASTER);
+        var admitted = sends.map(flow::admitting);
+        host.serve(SEND_MESSAGE, admitted, IO, MASTER);
+        host.serve(SEND_MESSAGE_V2, admitted, IO, MASTER);
+        host.serve(SEND_BATCH_MESSAGE, admitted, IO, MASTER);
         host.serve(SEND_REPLY_MESSAGE, replies, IO, MASTER);
         host.serve(SEND_REPLY_MESSAGE_V2, replies, IO, MASTER);
     }

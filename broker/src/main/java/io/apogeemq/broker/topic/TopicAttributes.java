@@ -1,10 +1,15 @@
 package io.apogeemq.broker.topic;
 
+import io.apogeemq.common.topic.Deduplication;
+import io.apogeemq.common.topic.Quota;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.server.RequestRefused;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -102,12 +107,28 @@ final class TopicAttributes {
                 }
             }
             case TopicConfig.ATTRIBUTE_RESERVE_TIME -> requireTime(key, value);
-            default ->
-                    throw refused(
-                            key,
-                            "is not known; known are message.type, queue.type, cleanup.policy and"
-                                    + " reserve.time");
+            default -> {
+                Optional<String> problem = problem(key, value);
+                if (problem.isPresent()) {
+                    throw refused(key, problem.get());
+                }
+            }
         }
+    }
+
+    private static Optional<String> problem(String key, String value) {
+        if (Quota.ATTRIBUTES.contains(key)) {
+            return Quota.problem(key, value);
+        }
+        if (Deduplication.ATTRIBUTES.contains(key)) {
+            return Deduplication.problem(key, value);
+        }
+        List<String> known =
+                new ArrayList<>(
+                        List.of("message.type", "queue.type", "cleanup.policy", "reserve.time"));
+        known.addAll(Quota.ATTRIBUTES);
+        known.addAll(Deduplication.ATTRIBUTES);
+        return Optional.of("is not known; known are " + String.join(", ", known));
     }
 
     private static void requireTime(String key, String value) {

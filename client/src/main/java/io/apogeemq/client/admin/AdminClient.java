@@ -37,6 +37,10 @@ public final class AdminClient implements AutoCloseable {
     private final Transactions transactions;
     private final Timers timers;
     private final DeadLetters deadLetters;
+    private final FlowControl flowControl;
+    private final Backlog backlog;
+    private final CopyJobs copyJobs;
+    private final Growth growth;
 
     private AdminClient(ClientConnections connections, boolean ownsConnections, Duration timeout) {
         this.connections = requireNonNull(connections, "connections");
@@ -50,6 +54,10 @@ public final class AdminClient implements AutoCloseable {
         this.transactions = new Transactions(calls);
         this.timers = new Timers(calls);
         this.deadLetters = new DeadLetters(calls, topics);
+        this.flowControl = new FlowControl(calls, cluster, topics, groups);
+        this.backlog = new Backlog(calls, cluster, topics, groups);
+        this.copyJobs = new CopyJobs(calls, cluster, topics, groups);
+        this.growth = new Growth(calls, cluster, topics, groups);
     }
 
     /**
@@ -116,6 +124,26 @@ public final class AdminClient implements AutoCloseable {
     /** Messages that consumer groups gave up, and how to send them again. */
     public DeadLetters deadLetters() {
         return deadLetters;
+    }
+
+    /** Quotas and pauses. */
+    public FlowControl flowControl() {
+        return flowControl;
+    }
+
+    /** How far groups are behind, and how to move them. */
+    public Backlog backlog() {
+        return backlog;
+    }
+
+    /** Jobs that copy ranges of queues. */
+    public CopyJobs copyJobs() {
+        return copyJobs;
+    }
+
+    /** The recorded steps by which topics and brokers grow and shrink. */
+    public Growth growth() {
+        return growth;
     }
 
     /**

@@ -563,6 +563,30 @@ public final class RequestCode {
     /** Broker to controller, before it registers: how far the store with its id had come. */
     public static final int GET_STORE_HISTORY = 30_040;
 
+    /** Admin tool to broker: how far groups are behind. */
+    public static final int GET_LAG = 30_050;
+
+    /** Admin tool to master: start or stop a copy job, or report the progress. */
+    public static final int COPY_JOB = 30_060;
+
+    /** Master to master: records of a queue, for a copy job. */
+    public static final int READ_FOR_COPY = 30_061;
+
+    /** Master to master: keep the log of a copy job, or release it. */
+    public static final int HOLD_FOR_COPY = 30_062;
+
+    /** Admin tool to master: hand the backlog of a group to a copy job. */
+    public static final int DIVERT_BACKLOG = 30_063;
+
+    /** Admin tool to broker: the recorded plans of growth, with their steps. */
+    public static final int GET_GROWTH_PLANS = 30_070;
+
+    /** Admin tool to master: record a step of a plan of growth. */
+    public static final int RECORD_GROWTH_STEP = 30_071;
+
+    /** Admin tool to master: what still arrives or waits, for a topic or for all. */
+    public static final int GET_PENDING_WORK = 30_072;
+
     private static final Map<Integer, String> NAMES = CodeNames.of(RequestCode.class);
 
     private RequestCode() {}
