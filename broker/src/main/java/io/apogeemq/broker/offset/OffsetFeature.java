@@ -14,6 +14,7 @@ import static io.apogeemq.remoting.code.RequestCode.UPDATE_CONSUMER_OFFSET;
 import io.apogeemq.broker.failover.Takeover;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Roles;
+import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.topic.TopicFeature;
@@ -21,6 +22,7 @@ import io.apogeemq.common.group.GroupName;
 import io.apogeemq.store.MessageStore;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -31,6 +33,7 @@ public final class OffsetFeature {
     private final ConsumerOffsets committed;
     private final OffsetTable table;
     private final LogTruncation truncation;
+    private final ConsumerGroups consumers;
 
     /** Call before anything is appended: offsets are compared with the ends of the queues. */
     public OffsetFeature(
@@ -59,6 +62,7 @@ public final class OffsetFeature {
             topics.configs().addDependent(new TopicOffsets(committed, store));
             groups.configs().saveThoseWith(committed::hasGroup);
         }
+        consumers = groups.consumers();
         truncation = openTruncation(host, takeover, groups);
 
         host.every(EXPIRY_INTERVAL, "truncation-expiry", truncation::expire);
@@ -89,6 +93,15 @@ public final class OffsetFeature {
 
     public OffsetTable table() {
         return table;
+    }
+
+    /**
+     * Prepares a reset, and changes nothing yet.
+     *
+     * @param targets the new offsets by queue id, none beyond the end of its queue
+     */
+    public GroupReset reset(String group, String topic, Map<Integer, Long> targets) {
+        return new GroupReset(committed, consumers, group, topic, targets);
     }
 
     /** Redirects consumers that have read more than this log has. */

@@ -19,8 +19,6 @@ import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.read.TimeBoundary;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -94,7 +92,6 @@ public final class OffsetReset {
                                 table.put(
                                         new MessageQueue(header.topic(), brokerName, queueId),
                                         offset));
-        wakePulls.accept(header.group(), header.topic());
         log.info(
                 "offsets reset by an administrator group={} topic={} peer={} offsets={}",
                 header.group(),
@@ -112,7 +109,7 @@ public final class OffsetReset {
             }
             return targets;
         }
-        if (header.queueId() < 0 || header.queueId() >= topic.readQueueNums()) {
+        if (!OffsetProcessor.hasQueue(topic, header.queueId())) {
             throw new RequestRefused(
                     ResponseCode.INVALID_PARAMETER,
                     "queueId '"
@@ -163,7 +160,7 @@ public final class OffsetReset {
     private Map<Integer, Long> move(ResetOffsetRequestHeader header, Map<Integer, Long> targets) {
         ConsumerGroup group = consumers.find(header.group());
         Map<Integer, Long> after = new TreeMap<>(targets);
-        List<OffsetRow.Cell> moved = new ArrayList<>();
+        Map<Integer, Long> moved = new TreeMap<>();
         targets.forEach(
                 (queueId, target) -> {
                     // What a broadcasting group has here is an earlier reset, not its progress.
@@ -174,21 +171,12 @@ public final class OffsetReset {
                     if (!header.force() && now != ConsumerOffsets.NO_OFFSET && target > now) {
                         after.put(queueId, now);
                     } else {
-                        moved.add(new OffsetRow.Cell(queueId, target, true));
+                        moved.put(queueId, target);
                     }
                 });
-        journal.change(
-                () -> List.of(new OffsetRow(header.topic(), header.group(), moved).toEntry()));
-        if (group.isBroadcasting()) {
-            moved.forEach(
-                    cell ->
-                            offsets.reset(
-                                    header.group(),
-                                    header.topic(),
-                                    cell.queueId(),
-                                    cell.offset(),
-                                    group.members()));
-        }
+        var reset = new GroupReset(offsets, consumers, header.group(), header.topic(), moved);
+        journal.change(reset::entries);
+        reset.redirectConsumers(wakePulls);
         return after;
     }
 }
