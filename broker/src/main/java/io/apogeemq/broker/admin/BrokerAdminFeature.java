@@ -27,13 +27,10 @@ public final class BrokerAdminFeature {
             FollowerFeature follower,
             RoleChange.Broker roles) {
         MessageStore store = host.store();
+        stats.addStatusRows(follower.status()::rows);
         var runtime =
                 new RuntimeTable(
-                        store,
-                        stats.counters(),
-                        delays.timers(),
-                        follower.status()::rows,
-                        host.clock());
+                        store, stats.counters(), delays.timers(), stats::statusRows, host.clock());
         var roleChange = new RoleChange(host.live(), follower::master, roles, host.machine());
         var broker = new BrokerAdmin(host.live(), runtime, roleChange);
         var traffic = new StatsAdmin(stats.counters());

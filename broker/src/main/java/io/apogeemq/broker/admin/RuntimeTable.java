@@ -42,7 +42,7 @@ public final class RuntimeTable {
     private final MessageStore store;
     private final BrokerStats stats;
     private final Optional<Timers> timers;
-    private final Supplier<Map<String, String>> replication;
+    private final Supplier<Map<String, String>> declared;
     private final Clock clock;
     private final long startedMillis;
 
@@ -50,15 +50,15 @@ public final class RuntimeTable {
      * The uptime starts now.
      *
      * @param timers of a master
-     * @param replication its rows
+     * @param declared the rows of features
      */
     public RuntimeTable(
             MessageStore store,
             BrokerStats stats,
             Optional<Timers> timers,
-            Supplier<Map<String, String>> replication,
+            Supplier<Map<String, String>> declared,
             Clock clock) {
-        this.replication = requireNonNull(replication, "replication");
+        this.declared = requireNonNull(declared, "declared");
         this.store = requireNonNull(store, "store");
         this.stats = requireNonNull(stats, "stats");
         this.timers = requireNonNull(timers, "timers");
@@ -68,7 +68,7 @@ public final class RuntimeTable {
 
     /** All rows. */
     SortedMap<String, String> rows() {
-        SortedMap<String, String> rows = new TreeMap<>(replication.get());
+        SortedMap<String, String> rows = new TreeMap<>(declared.get());
         addIdentity(rows);
         addTraffic(rows);
         addStore(rows);

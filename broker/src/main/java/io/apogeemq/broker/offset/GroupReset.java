@@ -34,7 +34,10 @@ public final class GroupReset {
                         group,
                         new TreeMap<>(targets)
                                 .entrySet().stream()
-                                        .map(it -> new OffsetRow.Cell(it.getKey(), it.getValue(), true))
+                                        .map(
+                                                it ->
+                                                        new OffsetRow.Cell(
+                                                                it.getKey(), it.getValue(), true))
                                         .toList());
     }
 

@@ -2,13 +2,19 @@ package io.apogeemq.broker.stats;
 
 import io.apogeemq.broker.feature.FeatureHost;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 
 /** Counts the traffic of a broker. */
 public final class StatsFeature {
     private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(10);
 
     private final BrokerStats counters;
+    private final List<Supplier<Map<String, String>>> statusRows = new CopyOnWriteArrayList<>();
 
     public StatsFeature(FeatureHost host, Optional<StatsFeature> before) {
         counters =
@@ -20,5 +26,21 @@ public final class StatsFeature {
 
     public BrokerStats counters() {
         return counters;
+    }
+
+    /**
+     * Declares rows of {@code mqadmin brokerStatus} for this term. Their names begin with {@code apogee.}.
+     *
+     * @param rows called on an admin thread for each request
+     */
+    public void addStatusRows(Supplier<Map<String, String>> rows) {
+        statusRows.add(rows);
+    }
+
+    /** The rows that features have declared. */
+    public Map<String, String> statusRows() {
+        Map<String, String> all = new HashMap<>();
+        statusRows.forEach(rows -> all.putAll(rows.get()));
+        return all;
     }
 }
