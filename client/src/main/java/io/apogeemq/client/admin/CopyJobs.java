@@ -1,6 +1,69 @@
 package io.apogeemq.client.admin;
 
-/** Jobs that copy ranges of queues. Threads and errors: see {@link AdminClient}. */
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
+import io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader;
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Jobs that copy ranges of queues, each message once. A job runs on the master of its target, whose address all methods take,
+ * and outlives restarts and failovers. No method waits for the job, and each can be repeated.
+ *
+ * <p>Threads and errors: see {@link AdminClient}.
+ */
 public final class CopyJobs {
-    CopyJobs(AdminCalls calls, Cluster cluster, Topics topics, Groups groups) {}
+    private final AdminCalls calls;
+
+    CopyJobs(AdminCalls calls, Cluster cluster, Topics topics, Groups groups) {
+        this.calls = calls;
+    }
+
+    /**
+     * Starts a job. If one of that name exists, it takes the rate of the order and continues if it had halted; one that has
+     * ended stays so. An order that names other topics than that job's is refused.
+     */
+    public CopyStatus start(String masterAddress, CopyOrder order) {
+        var header = new CopyJobRequestHeader(CopyJobRequestHeader.START, order.name());
+        var request = RemotingCommand.request(RequestCode.COPY_JOB, header, order.toJson());
+        return ask(masterAddress, order.name(), request).get(0);
+    }
+
+    /** Empty if the broker has no such job. */
+    public Optional<CopyStatus> status(String masterAddress, String name) {
+        return act(masterAddress, CopyJobRequestHeader.STATUS, name).stream().findFirst();
+    }
+
+    /** All jobs of a broker, by name. */
+    public List<CopyStatus> list(String masterAddress) {
+        return act(masterAddress, CopyJobRequestHeader.STATUS, "");
+    }
+
+    /** Makes a job that follows its source complete, once it has copied at least all that the source has now. */
+    public Optional<CopyStatus> finish(String masterAddress, String name) {
+        return act(masterAddress, CopyJobRequestHeader.FINISH, name).stream().findFirst();
+    }
+
+    /** Ends a job soon, and releases the log of its source. The copies stay. */
+    public Optional<CopyStatus> stop(String masterAddress, String name) {
+        return act(masterAddress, CopyJobRequestHeader.STOP, name).stream().findFirst();
+    }
+
+    /** Frees the name of a job that has ended. Refused for any other; does nothing if there is no such job. */
+    public void forget(String masterAddress, String name) {
+        act(masterAddress, CopyJobRequestHeader.FORGET, name);
+    }
+
+    private List<CopyStatus> act(String address, String action, String name) {
+        var header = new CopyJobRequestHeader(action, name);
+        return ask(address, name, RemotingCommand.request(RequestCode.COPY_JOB, header));
+    }
+
+    private List<CopyStatus> ask(String address, String name, RemotingCommand request) {
+        String what = name.isEmpty() ? "the list of copy jobs" : "copy job '" + name + "'";
+        return CopyJobList.fromJson(calls.ask(what, address, request).body()).jobs();
+    }
 }

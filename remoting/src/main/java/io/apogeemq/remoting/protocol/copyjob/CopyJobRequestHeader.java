@@ -1,0 +1,38 @@
+package io.apogeemq.remoting.protocol.copyjob;
+
+import static java.util.Objects.requireNonNull;
+
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.HeaderFields;
+import io.apogeemq.remoting.command.HeaderWriter;
+
+/**
+ * Header of COPY_JOB (30060). The answer is a {@link CopyJobList}. Every action can be repeated.
+ *
+ * @param action one of the constants
+ * @param name of the job; empty for the {@link #STATUS} of all
+ */
+public record CopyJobRequestHeader(String action, String name) implements CommandHeader {
+    /** The body is a {@link CopyOrder}. */
+    public static final String START = "start";
+
+    public static final String STATUS = "status";
+    public static final String FINISH = "finish";
+    public static final String STOP = "stop";
+    public static final String FORGET = "forget";
+
+    public CopyJobRequestHeader {
+        requireNonNull(action, "action");
+        requireNonNull(name, "name");
+    }
+
+    public static CopyJobRequestHeader read(HeaderFields in) {
+        return new CopyJobRequestHeader(in.requireString("action"), in.stringOr("name", ""));
+    }
+
+    @Override
+    public void write(HeaderWriter out) {
+        out.put("action", action);
+        out.put("name", name);
+    }
+}

@@ -1,0 +1,73 @@
+package io.apogeemq.remoting.protocol.copyjob;
+
+import static java.util.Objects.requireNonNull;
+
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireJson;
+import java.util.List;
+
+/**
+ * Body of a request to start a copy job: which messages go where. It is sent to the master of the target. Both topics must
+ * exist; their permissions don't matter.
+ *
+ * @param name identifies the job on the target's broker
+ * @param sourceBroker broker name; the target's own for a local copy
+ * @param spread whether copies go round all queues of the target; otherwise each queue goes, in order, to the one with its id
+ * @param ranges at most one for each queue
+ * @param messagesPerSecond maximum rate, or {@link #UNLIMITED}
+ */
+public record CopyOrder(
+        String name,
+        String sourceBroker,
+        String sourceTopic,
+        String targetTopic,
+        boolean spread,
+        List<CopyRange> ranges,
+        int messagesPerSecond)
+        implements JsonBody {
+
+    public static final int UNLIMITED = 0;
+
+    public CopyOrder {
+        requireNonNull(name, "name");
+        requireNonNull(sourceBroker, "sourceBroker");
+        requireNonNull(sourceTopic, "sourceTopic");
+        requireNonNull(targetTopic, "targetTopic");
+        ranges = List.copyOf(ranges);
+    }
+
+    public CopyOrder withRate(int perSecond) {
+        return new CopyOrder(
+                name, sourceBroker, sourceTopic, targetTopic, spread, ranges, perSecond);
+    }
+
+    public static CopyOrder fromJson(byte[] body) {
+        return read(WireJson.object(body));
+    }
+
+    public static CopyOrder read(JsonObject in) {
+        return new CopyOrder(
+                in.requireString("name"),
+                in.requireString("sourceBroker"),
+                in.requireString("sourceTopic"),
+                in.requireString("targetTopic"),
+                in.booleanOr("spread", false),
+                in.arrayOrEmpty("ranges").toObjects(CopyRange::read),
+                in.intOr("messagesPerSecond", UNLIMITED));
+    }
+
+    @Override
+    public void write(JsonOut out) {
+        out.beginObject()
+                .member("messagesPerSecond", messagesPerSecond)
+                .member("name", name)
+                .objects("ranges", ranges)
+                .member("sourceBroker", sourceBroker)
+                .member("sourceTopic", sourceTopic)
+                .member("spread", spread)
+                .member("targetTopic", targetTopic)
+                .endObject();
+    }
+}
