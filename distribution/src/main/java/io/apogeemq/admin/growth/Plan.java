@@ -1,0 +1,40 @@
+package io.apogeemq.admin.growth;
+
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonOut;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a command is going to do, in words for the operator.
+ *
+ * @param goal for example "move topic 'orders' from broker-a to broker-b"
+ * @param effects what producers and consumers will notice
+ */
+public record Plan(String goal, List<String> steps, List<String> effects) implements JsonBody {
+
+    public Plan {
+        steps = List.copyOf(steps);
+        effects = List.copyOf(effects);
+    }
+
+    List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        lines.add("Plan: " + goal);
+        for (int i = 0; i < steps.size(); i++) {
+            lines.add("  " + (i + 1) + ". " + steps.get(i));
+        }
+        lines.add("Clients will notice:");
+        effects.forEach(effect -> lines.add("  - " + effect));
+        return lines;
+    }
+
+    @Override
+    public void write(JsonOut out) {
+        out.beginObject()
+                .strings("effects", effects)
+                .member("goal", goal)
+                .strings("steps", steps)
+                .endObject();
+    }
+}

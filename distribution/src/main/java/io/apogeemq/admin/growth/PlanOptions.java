@@ -1,0 +1,82 @@
+package io.apogeemq.admin.growth;
+
+import io.apogeemq.admin.Arguments;
+import io.apogeemq.admin.OptionTexts;
+import java.time.Duration;
+import org.apache.commons.cli.Option;
+import org.apache.commons.cli.OptionGroup;
+import org.apache.commons.cli.Options;
+
+/**
+ * The options that commands with a {@link Plan} have in common.
+ *
+ * @param rate messages that a broker copies per second, or {@link #NO_LIMIT}
+ * @param routeWait how long clients need to learn a new route and act on it
+ */
+public record PlanOptions(Mode mode, int rate, Duration routeWait) {
+    public static final int NO_LIMIT = 0;
+
+    private static final int MAX_RATE = 10_000_000;
+    // Apache's clients fetch routes every 30 s and rebalance every 20 s.
+    private static final int DEFAULT_ROUTE_WAIT_SECONDS = 60;
+    private static final int MAX_ROUTE_WAIT_SECONDS = 3600;
+
+    /** What the operator wants done with the plan. */
+    public enum Mode {
+        RUN,
+        DRY_RUN,
+        STATUS,
+        STOP
+    }
+
+    /**
+     * {@code --dryRun}, {@code --status} and {@code --stop}, which exclude each other.
+     *
+     * @param stopping what {@code --stop} does, for the help text
+     */
+    public static Options modes(String stopping) {
+        OptionGroup modes = new OptionGroup();
+        modes.addOption(OptionTexts.flag(null, "dryRun", "only check and show the plan"));
+        modes.addOption(OptionTexts.flag("s", "status", "only show how far it is"));
+        modes.addOption(OptionTexts.flag("x", "stop", stopping));
+        return new Options().addOptionGroup(modes);
+    }
+
+    /** {@code --rate}, for commands that copy messages. */
+    public static Option rateOption() {
+        return OptionTexts.value(
+                "rate", "maximum number of messages per second on each broker (default: no limit)");
+    }
+
+    /** {@code --routeWait}, for commands that change routes. */
+    public static Option routeWaitOption() {
+        return OptionTexts.value(
+                "routeWait",
+                "seconds that clients need to fetch a route and rebalance (default: "
+                        + DEFAULT_ROUTE_WAIT_SECONDS
+                        + ")");
+    }
+
+    /** Options that the command does not have get their defaults. */
+    public static PlanOptions read(Arguments arguments) {
+        return new PlanOptions(
+                mode(arguments),
+                arguments.intOr("rate", NO_LIMIT, 1, MAX_RATE),
+                Duration.ofSeconds(
+                        arguments.intOr(
+                                "routeWait",
+                                DEFAULT_ROUTE_WAIT_SECONDS,
+                                0,
+                                MAX_ROUTE_WAIT_SECONDS)));
+    }
+
+    private static Mode mode(Arguments arguments) {
+        if (arguments.has("dryRun")) {
+            return Mode.DRY_RUN;
+        }
+        if (arguments.has("status")) {
+            return Mode.STATUS;
+        }
+        return arguments.has("stop") ? Mode.STOP : Mode.RUN;
+    }
+}

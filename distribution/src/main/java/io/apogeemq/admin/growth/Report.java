@@ -1,0 +1,145 @@
+package io.apogeemq.admin.growth;
+
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.client.error.ClientException;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Deadline;
+import io.apogeemq.remoting.json.JsonOut;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Tells the operator the plan of a long operation, its progress with the time left, and its result.
+ * With {@code --output json}, plan and progress go to standard error, and standard output gets one
+ * object at the end.
+ *
+ * <p>Threads: confined to the main thread.
+ */
+public final class Report {
+    private static final Duration MIN_PAUSE = Duration.ofMillis(50);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
+    private static final Duration MIN_REPORT_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration MAX_REPORT_INTERVAL = Duration.ofMinutes(1);
+    // Longer than a failover or a restart.
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private final Invocation call;
+    private Optional<Plan> plan = Optional.empty();
+
+    public Report(Invocation call) {
+        this.call = call;
+    }
+
+    /** Shows the plan, which also becomes part of a JSON result. */
+    public void show(Plan shown) {
+        plan = Optional.of(shown);
+        shown.lines().forEach(this::say);
+    }
+
+    /** Announces a step of the plan that was shown, counted from 0. */
+    public void step(int index) {
+        var steps = plan.orElseThrow().steps();
+        say("Step " + (index + 1) + " of " + steps.size() + ": " + steps.get(index));
+    }
+
+    /** Prints a line of progress. */
+    public void say(String text) {
+        if (call.isJson()) {
+            call.warn(text);
+        } else {
+            call.line(text);
+        }
+    }
+
+    /**
+     * Asks until nothing remains, however long that takes. A request that fails is repeated, since a
+     * broker may be restarting or failing over: {@code remaining} should look up its address anew.
+     *
+     * @throws CommandFailed if requests have failed for two minutes, or the thread is interrupted
+     */
+    public void await(Supplier<Remaining> remaining) {
+        var timeLeft = new TimeLeft();
+        Duration pause = MIN_PAUSE;
+        Duration reportInterval = MIN_REPORT_INTERVAL;
+        Deadline report = Deadline.after(reportInterval, Clock.SYSTEM);
+        Deadline patience = Deadline.after(PATIENCE, Clock.SYSTEM);
+        while (true) {
+            String words;
+            try {
+                Remaining now = remaining.get();
+                if (now.isNothing()) {
+                    return;
+                }
+                patience = Deadline.after(PATIENCE, Clock.SYSTEM);
+                words =
+                        now.words()
+                                + timeLeft.estimate(Clock.SYSTEM.nanoTime(), now.count())
+                                        .map(time -> "; about " + TimeLeft.words(time) + " left")
+                                        .orElse("");
+            } catch (ClientException e) {
+                if (patience.hasPassed()) {
+                    throw new CommandFailed(e.getMessage() + "; run the command again to continue");
+                }
+                words = e.getMessage() + "; trying again";
+            }
+            if (report.hasPassed()) {
+                say("  " + words);
+                reportInterval = min(reportInterval.multipliedBy(2), MAX_REPORT_INTERVAL);
+                report = Deadline.after(reportInterval, Clock.SYSTEM);
+            }
+            sleep(pause);
+            pause = min(pause.plus(pause.dividedBy(4)), MAX_PAUSE);
+        }
+    }
+
+    /** Gives clients time to fetch a route, which no server can observe. */
+    public void awaitRoutes(Duration routeWait) {
+        say("  waiting " + TimeLeft.words(routeWait) + " for clients to fetch the route");
+        sleep(routeWait);
+    }
+
+    /**
+     * Prints the result.
+     *
+     * @param state one word for scripts, such as "planned", "running", "stopped" or "done"
+     * @param summary one line for the operator
+     * @param members writes further members of the JSON object
+     */
+    public void end(String state, String summary, Consumer<JsonOut> members) {
+        call.answer(
+                json -> {
+                    json.beginObject();
+                    members.accept(json);
+                    plan.ifPresent(shown -> json.member("plan", shown));
+                    json.member("state", state).member("summary", summary).endObject();
+                },
+                out -> out.println(summary));
+    }
+
+    public void end(String state, String summary) {
+        end(state, summary, json -> {});
+    }
+
+    /** The result of {@code --dryRun}. */
+    public void endDryRun() {
+        end("planned", "Dry run: nothing was changed.");
+    }
+
+    private static void sleep(Duration time) {
+        Deadline end = Deadline.after(time, Clock.SYSTEM);
+        while (!end.hasPassed()) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new CommandFailed("interrupted; run the command again to continue");
+            }
+            LockSupport.parkNanos(end.remainingNanos());
+        }
+    }
+
+    private static Duration min(Duration one, Duration other) {
+        return one.compareTo(other) <= 0 ? one : other;
+    }
+}
