@@ -13,14 +13,20 @@ import java.util.concurrent.atomic.LongAdder;
  * Flushes the log and advances the <em>flushed</em> watermark, which releases waiting producers.
  *
  * <p>SYNC_FLUSH: flushes continuously while there is unflushed data; appends continue meanwhile,
- * and the next flush covers them. ASYNC_FLUSH: flushes at intervals.
+ * and the next flush covers them. ASYNC_FLUSH: flushes at intervals, and a large backlog in
+ * steps, so that sends which wait for the disk move on evenly.
  *
  * <p>Threads: runs on the thread {@code flush}; {@link #wake} comes from any.
  *
  * <p>Errors: a failed flush is final. The kernel treats the lost pages as clean, so a second flush
  * would succeed without writing them: the gate closes, waiters get the error, nothing is retried.
  */
-public final class FlushThread implements AutoCloseable {
+public final class FlushThread implements FlushBacklog, AutoCloseable {
+    /** Smaller steps would spend most of a slow disk's time on seeks. */
+    private static final long MIN_STEP_BYTES = 4 << 20;
+
+    private static final long MAX_STEP_BYTES = 32 << 20;
+    private static final long STEP_NANOS = 250_000_000;
 
     private final CommitLog commitLog;
     private final FlushConfig config;
@@ -33,6 +39,8 @@ public final class FlushThread implements AutoCloseable {
     private final LongAdder forceNanos = new LongAdder();
 
     private volatile boolean isHurried;
+    private volatile long forcedOffset; // written by: flush
+    private long stepBytes = MIN_STEP_BYTES; // confined to the flush thread
     private boolean failed; // confined to the flush thread
     private long nextLookNanos; // confined to the flush thread
 
@@ -77,10 +85,24 @@ public final class FlushThread implements AutoCloseable {
         thread.wake();
     }
 
-    /** Flushes soon, without waiting for the interval. */
+    @Override
+    public long writtenOffset() {
+        return commitLog.writtenOffset();
+    }
+
+    @Override
+    public long forcedOffset() {
+        return Math.max(forcedOffset, flushed.value());
+    }
+
+    @Override
     public void hurry() {
-        isHurried = true;
-        thread.wake();
+        if (config.isSync()) {
+            thread.wake();
+        } else if (!isHurried) {
+            isHurried = true;
+            thread.wake();
+        }
     }
 
     private long syncTurn() {
@@ -106,7 +128,11 @@ public final class FlushThread implements AutoCloseable {
         }
         long start = clock.nanoTime();
         try {
-            commitLog.force(from, written);
+            if (config.isSync()) {
+                commitLog.force(from, written);
+            } else {
+                forceInSteps(from, written);
+            }
         } catch (IOException e) {
             fail(e);
             return false;
@@ -116,6 +142,24 @@ public final class FlushThread implements AutoCloseable {
         flushed.advance(written);
         listener.flushed();
         return true;
+    }
+
+    /** Sizes the steps so that each takes about {@link #STEP_NANOS}. */
+    private void forceInSteps(long from, long to) throws IOException {
+        long at = from;
+        while (to - at > stepBytes) {
+            long start = clock.nanoTime();
+            commitLog.force(at, at + stepBytes);
+            at += stepBytes;
+            forcedOffset = at;
+            long tookNanos = clock.nanoTime() - start;
+            if (tookNanos < STEP_NANOS / 2) {
+                stepBytes = Math.min(MAX_STEP_BYTES, stepBytes * 2);
+            } else if (tookNanos > STEP_NANOS * 2) {
+                stepBytes = Math.max(MIN_STEP_BYTES, stepBytes / 2);
+            }
+        }
+        commitLog.force(at, to);
     }
 
     private void fail(IOException cause) {
