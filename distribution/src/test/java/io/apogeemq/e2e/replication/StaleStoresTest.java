@@ -3,6 +3,7 @@ package io.apogeemq.e2e.replication;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.store.MqStore;
 import io.apogeemq.broker.BrokerServer;
@@ -16,6 +17,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -28,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** A member returns with a store that is older than those of the others. */
 class StaleStoresTest {
     private static final String REFUSAL = ".*(lacks confirmed|has none of our) messages.*";
+    private static final String GENERATION = "brokerIdentity-generation";
+    private static final String PATIENT = "controllerHeartBeatTimeoutMills=30000";
 
     @TempDir Path directory;
     private BrokerGroup group;
@@ -74,26 +78,60 @@ class StaleStoresTest {
 
     @Test
     void anElectedMemberKeepsWhatARestoredOneLacks() throws Exception {
-        BrokerServer master = group.startElected("a");
+        byte[] confirmed = backUpTheLastMasterHalfway();
+        // Like a snapshot of the running member, which a restarted controller can't tell apart.
+        Files.copy(
+                store("b").resolve(GENERATION),
+                store("restored").resolve(GENERATION),
+                StandardCopyOption.REPLACE_EXISTING);
+        group.awaitMaster(group.startElected("restored", PATIENT), 0);
+
+        BrokerServer healthy = group.startElected("a", PATIENT);
+
+        awaitDecision(healthy);
+        assertTrue(group.status(healthy).state().matches(REFUSAL));
+        assertArrayEquals(confirmed, Arrays.copyOf(group.log("a"), confirmed.length));
+    }
+
+    @Test
+    void anOperatorNamesTheMemberThatHasWhatARestoredMasterLacks() throws Exception {
+        backUpTheLastMasterHalfway();
+        BrokerServer restored = group.startElected("restored", PATIENT);
+        BrokerServer healthy = group.startElected("a", PATIENT);
+        await().atMost(Deadline.LONG)
+                .ignoreExceptions()
+                .until(() -> group.askForMaster().contains("are older than"));
+
+        await().atMost(Deadline.LONG) // until the controller has heard from it
+                .untilAsserted(this::electFirstMember);
+
+        group.awaitMaster(healthy, 1);
+        awaitMessages(restored, 90);
+    }
+
+    /** Stops everything with "b" alone in the in-sync set, and returns the log of all 90 messages. */
+    private byte[] backUpTheLastMasterHalfway() throws IOException {
+        BrokerServer master = group.startElected("a", PATIENT);
         group.awaitMaster(master, 0);
-        group.startElected("b");
+        group.startElected("b", PATIENT);
         group.awaitSuccessor(master);
         traffic.send(0, 50);
         group.stop("b");
         copy("b", "restored");
-        group.startElected("b");
+        group.awaitMaster(master, 0);
+        BrokerServer successor = group.startElected("b", PATIENT);
         group.awaitSuccessor(master);
         traffic.send(50, 40);
         int end = (int) group.status(master).logEnd();
         group.stop("a");
-        byte[] confirmed = Arrays.copyOf(group.log("a"), end);
-        group.stop("b");
+        group.awaitMaster(successor, 0);
+        group.stopAll();
+        return Arrays.copyOf(group.log("a"), end);
+    }
 
-        group.startElected("restored");
-        BrokerServer healthy = group.startElected("a");
-
-        awaitDecision(healthy);
-        assertArrayEquals(confirmed, Arrays.copyOf(group.log("a"), end));
+    private void electFirstMember() {
+        String controller = group.controllerAddress();
+        group.admin("electMaster", "-a", controller, "-b", "1", "-bn", "group", "-c", "Cluster");
     }
 
     @Test
