@@ -566,6 +566,12 @@ public final class RequestCode {
     /** Admin tool to broker: how far groups are behind. */
     public static final int GET_LAG = 30_050;
 
+    /** Admin tool to master: what INVOKE_BROKER_TO_RESET_OFFSET would do. */
+    public static final int PREVIEW_RESET_OFFSET = 30_051;
+
+    /** Admin tool to master: what CLONE_GROUP_OFFSET would do. */
+    public static final int PREVIEW_CLONE_OFFSET = 30_052;
+
     /** Admin tool to master: start or stop a copy job, or report the progress. */
     public static final int COPY_JOB = 30_060;
 
