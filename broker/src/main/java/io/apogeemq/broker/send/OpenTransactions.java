@@ -1,9 +1,11 @@
 package io.apogeemq.broker.send;
 
+import io.apogeemq.broker.copy.SourceRecord;
+
 /**
  * The transactions that wait for their end.
  *
- * <p>Threads: called by any io thread.
+ * <p>Threads: safe for any thread.
  */
 public interface OpenTransactions {
 
@@ -12,4 +14,10 @@ public interface OpenTransactions {
 
     /** A half message was stored at this offset of the half topic's queue. */
     void add(long queueOffset);
+
+    /**
+     * Whether a half message was delivered, or its producer can still commit it. False if that is not
+     * known. May read the disk, so not for io threads.
+     */
+    boolean isOpenOrCommitted(SourceRecord half);
 }

@@ -1,6 +1,5 @@
 package io.apogeemq.broker.transaction;
 
-import io.apogeemq.broker.send.OpenTransactions;
 import java.util.Arrays;
 
 /**
@@ -18,7 +17,7 @@ import java.util.Arrays;
  *
  * <p>Threads: safe for any thread; the lock is held for a few instructions.
  */
-final class HalfMessages implements OpenTransactions {
+final class HalfMessages {
     static final long NONE = -1;
 
     /** Above this many open half messages, new ones are refused. */
@@ -94,13 +93,11 @@ final class HalfMessages implements OpenTransactions {
         }
     }
 
-    @Override
-    public synchronized boolean hasRoom() {
+    synchronized boolean hasRoom() {
         return open < MOST_OPEN && end - first < MOST_SPAN;
     }
 
-    @Override
-    public synchronized void add(long queueOffset) {
+    synchronized void add(long queueOffset) {
         while (queueOffset - first >= ring.length) {
             grow();
         }

@@ -101,7 +101,7 @@ public final class Transactions implements Deliveries.Guest {
 
     /** Where sends register half messages. */
     public OpenTransactions open() {
-        return halves;
+        return new SentHalves(halves, new HalfReader(store));
     }
 
     /** Handles END_TRANSACTION. */

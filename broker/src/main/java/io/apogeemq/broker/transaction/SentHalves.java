@@ -1,0 +1,29 @@
+package io.apogeemq.broker.transaction;
+
+import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.send.OpenTransactions;
+
+/**
+ * What sends need to know about half messages.
+ *
+ * <p>Threads: see {@link OpenTransactions}.
+ */
+record SentHalves(HalfMessages halves, HalfReader reader) implements OpenTransactions {
+
+    @Override
+    public boolean hasRoom() {
+        return halves.hasRoom();
+    }
+
+    @Override
+    public void add(long queueOffset) {
+        halves.add(queueOffset);
+    }
+
+    @Override
+    public boolean isOpenOrCommitted(SourceRecord half) {
+        HalfState known = halves.state(half.queueOffset());
+        HalfState state = known == HalfState.ENDED ? reader.howEnded(new HalfRecord(half)) : known;
+        return state == HalfState.OPEN || state == HalfState.COMMITTED;
+    }
+}
