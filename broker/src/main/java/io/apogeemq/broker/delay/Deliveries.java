@@ -87,6 +87,10 @@ public final class Deliveries {
         return thread;
     }
 
+    DelayLevels levels() {
+        return levels;
+    }
+
     public Timers timers() {
         return timers;
     }
