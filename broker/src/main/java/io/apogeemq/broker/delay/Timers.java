@@ -11,6 +11,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.StoreException;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.ReadRequest;
@@ -41,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * <p>Threads: runs on the thread {@code timer}; an executor flushes; any may ask for numbers.
  *
  * <p>Errors: a record without a valid delivery time is counted and skipped. Damaged timer files are
- * opened again, which repairs them.
+ * opened again, which repairs them. So they are after a failed write to the log.
  */
 public final class Timers implements TimedWork, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Timers.class);
@@ -140,11 +141,19 @@ public final class Timers implements TimedWork, AutoCloseable {
             // Also without timers: the files say from where on a start has to read the log.
             return Math.min(wait, isFlushed ? LONGEST_WAIT_MILLIS : FLUSH_INTERVAL_MILLIS);
         } catch (IOException e) {
-            timers.close();
-            mustOpen = true;
-            openNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(OPEN_INTERVAL_MILLIS);
+            returnToLastFlush();
             throw new IOException("timer files are damaged or can't be written", e);
+        } catch (StoreException e) { // timers count as delivered whose copies were not written
+            returnToLastFlush();
+            throw e;
         }
+    }
+
+    /** Forgets what is in memory, as a crash would; the files and the log say what is left to do. */
+    private void returnToLastFlush() {
+        timers.close();
+        mustOpen = true;
+        openNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(OPEN_INTERVAL_MILLIS);
     }
 
     /** Returns whether there is more to do. Does nothing until retention has wanted a file. */

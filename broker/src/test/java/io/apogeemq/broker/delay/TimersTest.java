@@ -9,6 +9,7 @@ import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.send.RecallMessageRequestHeader;
@@ -153,16 +154,53 @@ class TimersTest {
             assertEquals(0, row(broker, "timerDequeueTps"));
             assertEquals(0, row(broker, "timerReadBehind"));
             broker.send("Orders", 0, "TIMER_DELAY_MS\001100\2");
+            broker.awaitVisible("Orders", 0, 1);
             await().until(() -> row(broker, "timerDequeueTps") > 0);
 
-            files.fail(
-                    RefusingFiles.Operation.WRITE,
-                    path -> path.toString().contains("commitlog"),
-                    "Input/output error");
+            failWritesToTheLog(files);
             broker.skip(Duration.ofHours(2));
 
             await().until(() -> Math.abs(row(broker, "timerReadBehind") - 3600) < 100);
         }
+    }
+
+    /** The later one is put in the timer topic again, which is a write like a delivery. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 60})
+    void keepsATimerWhoseCopyCouldNotBeWritten(int delayHours) {
+        RefusingFiles files = new RefusingFiles();
+        try (BrokerFixture broker = new BrokerFixture(files, directory)) {
+            broker.createTopic("Orders", 1, 6);
+            broker.send("Orders", 0, "TIMER_DELAY_SEC\1" + delayHours * 3600 + "\2");
+            broker.awaitVisible(TopicName.TIMER_WHEEL, 0, 1);
+            failWritesToTheLog(files);
+
+            broker.skip(Duration.ofHours(49));
+            awaitTimerRun(broker);
+            awaitTimerRun(broker); // after the one that failed
+
+            assertTrue(row(broker, "timerReadBehind") >= 3500, "it is still overdue");
+            files.heal();
+            broker.restartAfter(Duration.ofHours(12));
+            assertEquals(1, broker.pullStored("Orders", 0, 0).messages().size());
+        }
+    }
+
+    private static void failWritesToTheLog(RefusingFiles files) {
+        files.fail(
+                RefusingFiles.Operation.WRITE,
+                path -> path.toString().contains("commitlog"),
+                "Input/output error");
+    }
+
+    /** A listing takes several runs of the timers, so at least one is complete when it ends. */
+    private static void awaitTimerRun(BrokerFixture broker) {
+        var all = new ListTimersRequestHeader("", 0, 1);
+        await().atMost(Duration.ofSeconds(60))
+                .until(
+                        () ->
+                                broker.call(RequestCode.LIST_TIMERS, all).code()
+                                        == ResponseCode.SUCCESS);
     }
 
     private static double row(BrokerFixture broker, String name) {
