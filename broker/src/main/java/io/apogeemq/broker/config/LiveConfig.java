@@ -8,6 +8,7 @@ import io.apogeemq.common.config.ConfigType;
 import io.apogeemq.common.config.ConfigUpdates;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.remoting.protocol.DataVersion;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,6 +54,8 @@ public final class LiveConfig {
     private volatile boolean autoCreateGroups;
     private volatile boolean notifiesGroupChanges;
 
+    private volatile boolean isDrained; // written under the lock of the journal
+
     /**
      * @param file where changes are saved; it need not exist
      */
@@ -64,7 +67,12 @@ public final class LiveConfig {
 
     /** Permission bits of the whole broker, see {@code QueuePermission}. */
     public int brokerPermission() {
-        return brokerPermission;
+        return isDrained ? brokerPermission & ~QueuePermission.WRITE : brokerPermission;
+    }
+
+    /** A drained broker takes no messages, whatever its settings say. */
+    public void setDrained(boolean drained) {
+        isDrained = drained;
     }
 
     /** Whether sending to an unknown topic creates it. */
