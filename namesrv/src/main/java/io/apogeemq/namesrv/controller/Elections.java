@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -133,17 +134,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
         if (group.hasMaster() && !heartbeats.isAlive(group.name(), group.master())) {
             checkProcess(group);
         }
-        begin(group.name());
-        Candidates candidates = candidates(group);
-        ElectMaster election = candidates.best(allowsUnclean.getAsBoolean());
-        // Decided here first, so that the log does not fill with elections that change nothing.
-        Answer expected = raft.state().apply(election).answer();
-        if (expected.isSuccess()) {
-            submit(election, candidates);
-        } else {
-            end(group.name());
-            logResult(group.name(), candidates.explain(expected));
-        }
+        run(group, this::best);
     }
 
     private void checkProcess(BrokerGroup group) {
@@ -160,10 +151,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
 
     /** Elects the best broker, unless there is a master. */
     CompletableFuture<Answer> electBest(BrokerGroup group) {
-        begin(group.name());
-        // The group may have changed while the request waited for a heartbeat.
-        Candidates candidates = candidates(raft.state().group(group.name()).orElse(group));
-        return submit(candidates.best(allowsUnclean.getAsBoolean()), candidates);
+        return confirmed(run(group, this::best));
     }
 
     /** Elects the broker that an operator has chosen. Blocks while ports are checked. */
@@ -182,9 +170,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
                 stopped.add(id);
             }
         }
-        begin(group.name());
-        Candidates candidates = candidates(group);
-        return submit(candidates.named(wanted, allowsUnclean.getAsBoolean(), stopped), candidates);
+        return confirmed(run(group, it -> it.named(wanted, allowsUnclean.getAsBoolean(), stopped)));
     }
 
     /** Whether the master would be replaced if it ran short of disk space. */
@@ -196,16 +182,43 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
         return new Candidates(group, heartbeats, leadingSinceNanos);
     }
 
-    private CompletableFuture<Answer> submit(ElectMaster election, Candidates candidates) {
-        return raft.submit(election)
+    private ElectMaster best(Candidates candidates) {
+        return candidates.best(allowsUnclean.getAsBoolean());
+    }
+
+    /**
+     * Submits an election only if it succeeds in the state that its candidates were taken from. A
+     * master counts as a live member even if nothing is known of it: an election that the log orders
+     * behind its next registration would elect it, whatever its store lacks.
+     */
+    private CompletableFuture<Answer> run(
+            BrokerGroup known, Function<Candidates, ElectMaster> plan) {
+        String brokerName = known.name();
+        begin(brokerName);
+        ControllerState state = raft.state();
+        Candidates candidates = candidates(state.group(brokerName).orElse(known));
+        ElectMaster election = plan.apply(candidates);
+        Answer expected = state.apply(election).answer();
+        return (expected.isSuccess()
+                        ? raft.submit(election)
+                        : CompletableFuture.completedFuture(expected))
                 .thenApply(candidates::explain)
                 .whenComplete(
                         (answer, failure) -> {
-                            end(election.brokerName());
+                            end(brokerName);
                             if (failure == null) {
-                                logResult(election.brokerName(), answer);
+                                logResult(brokerName, answer);
                             }
                         });
+    }
+
+    /** A refusal has not passed the log, so it counts only if this controller still leads. */
+    private CompletableFuture<Answer> confirmed(CompletableFuture<Answer> election) {
+        return election.thenCompose(
+                answer ->
+                        answer.isSuccess()
+                                ? election
+                                : raft.confirmedState().thenApply(state -> answer));
     }
 
     private void logResult(String brokerName, Answer answer) {
