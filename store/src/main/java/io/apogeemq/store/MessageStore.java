@@ -16,6 +16,7 @@ import io.apogeemq.store.dispatch.ArrivalListener;
 import io.apogeemq.store.dispatch.LogReplay;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.flush.FlushBacklog;
 import io.apogeemq.store.query.KeyQuery;
 import io.apogeemq.store.query.QueryResult;
 import io.apogeemq.store.read.ReadRequest;
@@ -410,6 +411,10 @@ public final class MessageStore
     @Override
     public OffsetWatermark dispatched() {
         return parts.pipeline.dispatched;
+    }
+
+    public FlushBacklog flushBacklog() {
+        return parts.pipeline.flushThread;
     }
 
     public StoreState state() {
