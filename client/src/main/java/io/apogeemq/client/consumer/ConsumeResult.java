@@ -97,7 +97,7 @@ public final class ConsumeResult {
     }
 
     /** How many messages of a batch of this size are consumed: the first ones. */
-    int consumedOf(int batchSize) {
+    public int consumedOf(int batchSize) {
         return Math.min(consumed, batchSize);
     }
 
