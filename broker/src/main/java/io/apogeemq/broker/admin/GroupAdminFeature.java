@@ -7,10 +7,11 @@ import static io.apogeemq.remoting.code.RequestCode.CONSUME_MESSAGE_DIRECTLY;
 import static io.apogeemq.remoting.code.RequestCode.DELETE_SUBSCRIPTIONGROUP;
 import static io.apogeemq.remoting.code.RequestCode.GET_ALL_PRODUCER_INFO;
 import static io.apogeemq.remoting.code.RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG;
-import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CONSUME_STATS;
 import static io.apogeemq.remoting.code.RequestCode.GET_CONSUMER_CONNECTION_LIST;
 import static io.apogeemq.remoting.code.RequestCode.GET_CONSUMER_RUNNING_INFO;
-import static io.apogeemq.remoting.code.RequestCode.GET_CONSUME_STATS;
+import static io.apogeemq.remoting.code.RequestCode.PREVIEW_RESET_OFFSET;
+import static io.apogeemq.remoting.code.RequestCode.PREVIEW_CLONE_OFFSET;
+import static io.apogeemq.remoting.code.RequestCode.CLONE_GROUP_OFFSET;
 import static io.apogeemq.remoting.code.RequestCode.GET_PRODUCER_CONNECTION_LIST;
 import static io.apogeemq.remoting.code.RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.INVOKE_BROKER_TO_RESET_OFFSET;
@@ -31,7 +32,7 @@ import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.store.MessageStore;
 
-/** What administrators see and change of groups: settings, connected clients, progress. */
+/** What administrators see and change of groups: settings, connected clients, offsets. */
 public final class GroupAdminFeature {
     public GroupAdminFeature(
             FeatureHost host,
@@ -63,16 +64,7 @@ public final class GroupAdminFeature {
         host.serve(GET_CONSUMER_RUNNING_INFO, relay::runningInfo, ADMIN, ANY_ROLE);
         host.serve(CONSUME_MESSAGE_DIRECTLY, relay::consumeDirectly, ADMIN, ANY_ROLE);
 
-        var progress =
-                new ProgressAdmin(
-                        consumers,
-                        offsets.committed(),
-                        topics.configs(),
-                        store,
-                        stats.counters(),
-                        host.identity());
-        host.serve(GET_CONSUME_STATS, progress::consumeStats, ADMIN, ANY_ROLE);
-        host.serve(GET_BROKER_CONSUME_STATS, progress::consumeStatsOfAll, ADMIN, ANY_ROLE);
+        var progress = new ProgressAdmin(consumers, offsets.committed(), host.identity());
         host.serve(QUERY_TOPIC_CONSUME_BY_WHO, progress::groupsOfTopic, ADMIN, ANY_ROLE);
         host.serve(QUERY_TOPICS_BY_CONSUMER, progress::topicsOfGroup, ADMIN, ANY_ROLE);
         host.serve(QUERY_SUBSCRIPTION_BY_CONSUMER, progress::subscription, ADMIN, ANY_ROLE);
@@ -89,5 +81,8 @@ public final class GroupAdminFeature {
                         consumers,
                         pulls.longPolls()::wakeGroup);
         host.serve(INVOKE_BROKER_TO_RESET_OFFSET, reset::reset, ADMIN, MASTER);
+        host.serve(PREVIEW_RESET_OFFSET, reset::previewReset, ADMIN, MASTER);
+        host.serve(CLONE_GROUP_OFFSET, reset::cloneGroup, ADMIN, MASTER);
+        host.serve(PREVIEW_CLONE_OFFSET, reset::previewClone, ADMIN, MASTER);
     }
 }

@@ -1,15 +1,27 @@
 package io.apogeemq.broker.lag;
 
+import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
+import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CONSUME_STATS;
+import static io.apogeemq.remoting.code.RequestCode.GET_CONSUME_STATS;
+import static io.apogeemq.remoting.code.RequestCode.GET_LAG;
+
 import io.apogeemq.broker.delay.DelayFeature;
+import io.apogeemq.broker.delay.WaitingRetries;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.pull.PullFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /** Tells how far groups are behind. */
 public final class LagFeature {
+    private static final Duration COUNT_INTERVAL = Duration.ofSeconds(1);
+
     public LagFeature(
             FeatureHost host,
             TopicFeature topics,
@@ -17,5 +29,41 @@ public final class LagFeature {
             OffsetFeature offsets,
             StatsFeature stats,
             DelayFeature delays,
-            PullFeature pulls) {}
+            PullFeature pulls) {
+        Optional<WaitingRetries> retries =
+                host.onMaster(
+                        () -> new WaitingRetries(host.store(), delays.deliveries(), host.clock()));
+        retries.ifPresent(it -> countWhileWatched(host, it));
+
+        var calculator =
+                new LagCalculator(
+                        host,
+                        topics.configs(),
+                        groups.configs(),
+                        groups.consumers(),
+                        offsets.committed(),
+                        retries);
+        host.every(Pace.SAMPLE_INTERVAL, "pace", calculator::samplePaces, host.admin());
+
+        var requests =
+                new LagRequests(
+                        calculator,
+                        offsets.committed(),
+                        topics.configs(),
+                        stats.counters(),
+                        host.identity());
+        host.serve(GET_LAG, requests::lag, ADMIN, ANY_ROLE);
+        host.serve(GET_CONSUME_STATS, requests::consumeStats, ADMIN, ANY_ROLE);
+        host.serve(GET_BROKER_CONSUME_STATS, requests::consumeStatsOfAll, ADMIN, ANY_ROLE);
+    }
+
+    private static void countWhileWatched(FeatureHost host, WaitingRetries retries) {
+        Executor ifWatched =
+                work -> {
+                    if (retries.isWatched()) {
+                        host.admin().execute(work);
+                    }
+                };
+        host.every(COUNT_INTERVAL, "retry-count", retries::keepUp, ifWatched);
+    }
 }

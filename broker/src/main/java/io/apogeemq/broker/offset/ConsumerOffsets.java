@@ -135,6 +135,24 @@ public final class ConsumerOffsets {
         return byGroup.containsKey(group) || restartedGroups.contains(group);
     }
 
+    /** The groups that may have offsets. */
+    public SortedSet<String> groups() {
+        return new TreeSet<>(byGroup.keySet());
+    }
+
+    /** The group has no offset in a queue of the topic with this id or a higher one. */
+    public int queueIdBound(String group, String topic) {
+        Map<String, TopicPositions> topics = byGroup.get(group);
+        TopicPositions positions = topics == null ? null : topics.get(topic);
+        return positions == null ? 0 : positions.size();
+    }
+
+    /** A number that changes whenever the group is reset in the queue. */
+    public int resets(String group, String topic, int queueId) {
+        QueuePosition position = position(group, topic, queueId);
+        return position == null ? 0 : position.resets();
+    }
+
     /** The topics with offsets of the group. */
     public SortedSet<String> topicsOf(String group) {
         SortedSet<String> topics = new TreeSet<>();

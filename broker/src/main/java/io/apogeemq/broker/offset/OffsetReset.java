@@ -12,14 +12,18 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.admin.ResetOffsetBody;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.command.FrameDecoder;
+import io.apogeemq.remoting.protocol.lag.CloneGroupOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.lag.OffsetMoves;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.read.TimeBoundary;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -27,15 +31,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * INVOKE_BROKER_TO_RESET_OFFSET (222): resets a group to a time or an offset. The new offsets apply
- * at once; connected consumers learn of them by their waiting or next pull, and no consumer needs to be
- * connected.
+ * Moves a group: to a time or an offset (INVOKE_BROKER_TO_RESET_OFFSET, 222), or to the offsets of
+ * another group (CLONE_GROUP_OFFSET, 314). The new offsets apply at once; connected consumers learn of
+ * them by their waiting or next pull, and no consumer needs to be connected.
  *
- * <p>Threads: the admin executor; the request is answered when the reset is confirmed.
+ * <p>Each has a preview, which makes the same {@link ResetPlan} and does not apply it. Previews have
+ * codes of their own, because an older broker would ignore a flag and move the group.
+ *
+ * <p>Threads: the admin executor; a change is answered when it is confirmed.
  */
 public final class OffsetReset {
     private static final Logger log = LoggerFactory.getLogger(OffsetReset.class);
     private static final int ALL_QUEUES = -1;
+    private static final int MAX_ANSWER_BYTES =
+            FrameDecoder.MAX_FRAME_BYTES - 4096; // less a header
 
     private final ConsumerOffsets offsets;
     private final StateJournal journal;
@@ -69,36 +78,34 @@ public final class OffsetReset {
         this.wakePulls = requireNonNull(wakePulls, "wakePulls");
     }
 
-    /** Handles the request; the answer has the new offset of each queue. */
     public void reset(RemotingCommand request, Reply reply) {
+        apply(planReset(request), reply);
+    }
+
+    public void previewReset(RemotingCommand request, Reply reply) {
+        show(planReset(request), reply);
+    }
+
+    public void cloneGroup(RemotingCommand request, Reply reply) {
+        apply(planClone(request), reply);
+    }
+
+    public void previewClone(RemotingCommand request, Reply reply) {
+        show(planClone(request), reply);
+    }
+
+    private ResetPlan planReset(RemotingCommand request) {
         var header = ResetOffsetRequestHeader.read(request.fields());
-        TopicConfig topic =
-                topics.find(header.topic())
-                        .orElseThrow(
-                                () ->
-                                        new RequestRefused(
-                                                ResponseCode.TOPIC_NOT_EXIST,
-                                                "Topic " + header.topic() + " not exist!"));
-        if (groups.findOrNull(header.group()) == null) {
-            throw new RequestRefused(
-                    ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
-                    "subscription group [" + header.group() + "] does not exist");
-        }
-        SortedMap<MessageQueue, Long> table = new TreeMap<>();
-        confirmations.requireReplicas();
-        move(header, targets(header, topic))
+        TopicConfig topic = requireTopic(header.topic());
+        ResetPlan plan = newPlan(header.group());
+        targets(header, topic)
                 .forEach(
-                        (queueId, offset) ->
-                                table.put(
+                        (queueId, target) ->
+                                plan.move(
                                         new MessageQueue(header.topic(), brokerName, queueId),
-                                        offset));
-        log.info(
-                "offsets reset by an administrator group={} topic={} peer={} offsets={}",
-                header.group(),
-                header.topic(),
-                reply.connection().remoteAddress(),
-                table.values());
-        Confirmations.answer(confirmations.confirm(), reply, new ResetOffsetBody(table).toJson());
+                                        target,
+                                        header.force()));
+        return plan;
     }
 
     private SortedMap<Integer, Long> targets(ResetOffsetRequestHeader header, TopicConfig topic) {
@@ -156,27 +163,124 @@ public final class OffsetReset {
         return header.offset();
     }
 
-    /** Without force a group can only go back; returns its new offsets. */
-    private Map<Integer, Long> move(ResetOffsetRequestHeader header, Map<Integer, Long> targets) {
-        ConsumerGroup group = consumers.find(header.group());
-        Map<Integer, Long> after = new TreeMap<>(targets);
-        Map<Integer, Long> moved = new TreeMap<>();
-        targets.forEach(
-                (queueId, target) -> {
-                    // What a broadcasting group has here is an earlier reset, not its progress.
-                    long now =
-                            group.isBroadcasting()
-                                    ? ConsumerOffsets.NO_OFFSET
-                                    : offsets.committed(header.group(), header.topic(), queueId);
-                    if (!header.force() && now != ConsumerOffsets.NO_OFFSET && target > now) {
-                        after.put(queueId, now);
-                    } else {
-                        moved.put(queueId, target);
-                    }
+    /** Queues in which the source has no offset are left as they are. */
+    private ResetPlan planClone(RemotingCommand request) {
+        var header = CloneGroupOffsetRequestHeader.read(request.fields());
+        requireSource(header);
+        ResetPlan plan = newPlan(header.destGroup());
+        for (TopicConfig topic : clonedTopics(header)) {
+            String name = topic.topicName();
+            for (int queueId = 0; OffsetProcessor.hasQueue(topic, queueId); queueId++) {
+                var source = QueueStanding.of(offsets, store, header.srcGroup(), name, queueId);
+                if (source.hasOffset()) {
+                    plan.move(new MessageQueue(name, brokerName, queueId), source.next(), true);
+                }
+            }
+        }
+        return plan;
+    }
+
+    private void requireSource(CloneGroupOffsetRequestHeader header) {
+        String source = header.srcGroup();
+        if (source.equals(header.destGroup())) {
+            throw new RequestRefused(
+                    ResponseCode.INVALID_PARAMETER,
+                    "group '" + source + "' is both source and destination; name two groups");
+        }
+        if (consumers.find(source).isBroadcasting()) {
+            throw new RequestRefused(
+                    ResponseCode.INVALID_PARAMETER,
+                    "group '"
+                            + source
+                            + "' is broadcasting, so its members keep their own offsets; reset '"
+                            + header.destGroup()
+                            + "' to a time instead");
+        }
+        if (!offsets.hasGroup(source)) {
+            requireGroup(source);
+        }
+    }
+
+    private List<TopicConfig> clonedTopics(CloneGroupOffsetRequestHeader header) {
+        if (!header.topic().isEmpty()) {
+            return List.of(requireTopic(header.topic()));
+        }
+        ConsumerGroup source = consumers.find(header.srcGroup());
+        boolean takesAll = header.offline() || source.subscriptions().isEmpty();
+        return offsets.topicsOf(header.srcGroup()).stream()
+                .filter(topic -> !TopicName.isRetry(topic)) // no other group reads it
+                .filter(topic -> takesAll || source.subscriptionOrNull(topic) != null)
+                .flatMap(topic -> topics.find(topic).stream())
+                .toList();
+    }
+
+    private ResetPlan newPlan(String group) {
+        requireGroup(group);
+        return new ResetPlan(offsets, store, group, consumers.find(group).isBroadcasting());
+    }
+
+    private TopicConfig requireTopic(String topic) {
+        return topics.find(topic)
+                .orElseThrow(
+                        () ->
+                                new RequestRefused(
+                                        ResponseCode.TOPIC_NOT_EXIST,
+                                        "Topic " + topic + " not exist!"));
+    }
+
+    private void requireGroup(String group) {
+        if (groups.findOrNull(group) == null) {
+            throw new RequestRefused(
+                    ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
+                    "subscription group [" + group + "] does not exist");
+        }
+    }
+
+    private static void show(ResetPlan plan, Reply reply) {
+        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, answerTo(plan)));
+    }
+
+    private void apply(ResetPlan plan, Reply reply) {
+        byte[] answer = answerTo(plan);
+        List<GroupReset> resets = new ArrayList<>();
+        plan.targets()
+                .forEach(
+                        (topic, targets) ->
+                                resets.add(
+                                        new GroupReset(
+                                                offsets, consumers, plan.group(), topic, targets)));
+        confirmations.requireReplicas();
+        journal.change(
+                () -> {
+                    // Planning reads the disk, outside the lock: either may have been deleted
+                    // since.
+                    requireGroup(plan.group());
+                    plan.targets().keySet().forEach(this::requireTopic);
+                    return resets.stream().flatMap(reset -> reset.entries().stream()).toList();
                 });
-        var reset = new GroupReset(offsets, consumers, header.group(), header.topic(), moved);
-        journal.change(reset::entries);
-        reset.redirectConsumers(wakePulls);
-        return after;
+        resets.forEach(reset -> reset.redirectConsumers(wakePulls));
+        log.info(
+                "offsets reset by an administrator group={} peer={} offsets={}",
+                plan.group(),
+                reply.connection().remoteAddress(),
+                plan.targets());
+        Confirmations.answer(confirmations.confirm(), reply, answer);
+    }
+
+    /** A change whose answer no frame holds would be reported as failed, so it is not made. */
+    private static byte[] answerTo(ResetPlan plan) {
+        var moves = new OffsetMoves(plan.moves());
+        byte[] answer = moves.toJson();
+        if (answer.length > MAX_ANSWER_BYTES) {
+            answer = moves.withoutDetails().toJson();
+        }
+        if (answer.length > MAX_ANSWER_BYTES) {
+            throw new RequestRefused(
+                    ResponseCode.SYSTEM_ERROR,
+                    "nothing was changed: "
+                            + plan.moves().size()
+                            + " queues don't fit into an answer; name one topic, or one queue");
+        }
+        return answer;
     }
 }

@@ -34,6 +34,7 @@ final class QueuePosition {
     private volatile long pendingReset = ConsumerOffsets.NO_OFFSET;
     private volatile long pulled = ConsumerOffsets.NO_OFFSET;
     private volatile long skippedFrom = NOTHING_SKIPPED; // by resets, until the group moves
+    private volatile int resets; // only compared, so an increment may be lost
     private volatile BroadcastReset broadcastReset = BroadcastReset.NONE;
     private volatile SocketAddress committer = NO_CLIENT; // the last to commit the current offset
     private volatile SocketAddress reader = NO_CLIENT; // the last to read, or to move the offset
@@ -52,6 +53,10 @@ final class QueuePosition {
 
     void pulled(long nextOffset) {
         pulled = nextOffset;
+    }
+
+    int resets() {
+        return resets;
     }
 
     BroadcastReset broadcastReset() {
@@ -148,6 +153,8 @@ final class QueuePosition {
 
     /** Resets the offset; consumers are redirected until one reads or commits exactly there. */
     void reset(long offset, BroadcastReset ofMembers) {
+        int before = resets;
+        resets = before + 1;
         broadcastReset = ofMembers;
         pendingReset = offset;
         skippedFrom = Math.min(skippedFrom, committed);

@@ -1,6 +1,208 @@
 package io.apogeemq.client.admin;
 
-/** How far groups are behind, and how to move them. Threads and errors: see {@link AdminClient}. */
+import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.admin.ConsumeStats;
+import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.lag.CloneGroupOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.lag.GetLagRequestHeader;
+import io.apogeemq.remoting.protocol.lag.Lag;
+import io.apogeemq.remoting.protocol.lag.LagReport;
+import io.apogeemq.remoting.protocol.lag.OffsetMove;
+import io.apogeemq.remoting.protocol.lag.OffsetMoves;
+import io.apogeemq.remoting.protocol.lag.QueueLag;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * How far groups are behind, and how to move them. RocketMQ's brokers and older ones of ours tell only
+ * offsets: the figures that don't follow from those are unknown, and there are no previews.
+ *
+ * <p>Threads and errors: see {@link AdminClient}.
+ */
 public final class Backlog {
-    Backlog(AdminCalls calls, Cluster cluster, Topics topics, Groups groups) {}
+    private static final Comparator<TopicLag> ORDER =
+            Comparator.comparing(TopicLag::group)
+                    .thenComparing(TopicLag::topic)
+                    .thenComparing(TopicLag::brokerName);
+
+    private final AdminCalls calls;
+    private final Cluster cluster;
+    private final Topics topics;
+    private final Groups groups;
+
+    Backlog(AdminCalls calls, Cluster cluster, Topics topics, Groups groups) {
+        this.calls = calls;
+        this.cluster = cluster;
+        this.topics = topics;
+        this.groups = groups;
+    }
+
+    /** The lag of a group in all its topics. */
+    public LagReport ofGroup(String group) {
+        return collect(groups.brokerAddresses(group), group, "");
+    }
+
+    /** The lag of a group in one topic, even if it has never consumed from it. */
+    public LagReport ofGroup(String group, String topic) {
+        return collect(topics.addresses(topic, Optional.empty()), group, topic);
+    }
+
+    /** The lag of a group on the brokers of one cluster. */
+    public LagReport ofGroupInCluster(String group, String clusterName) {
+        return collect(
+                cluster.masters(clusterName).stream().map(BrokerNode::address).toList(), group, "");
+    }
+
+    /** The lag of all groups with offsets on one broker. */
+    public List<TopicLag> onBroker(String brokerAddress) {
+        return onBroker(brokerAddress, "", "");
+    }
+
+    /** The lag on one broker; an empty group or topic stands for all. */
+    public List<TopicLag> onBroker(String brokerAddress, String group, String topic) {
+        return collect(List.of(brokerAddress), group, topic).topics();
+    }
+
+    private LagReport collect(List<String> addresses, String group, String topic) {
+        List<LagReport> parts = new ArrayList<>();
+        for (String address : addresses) {
+            try {
+                parts.addAll(pages(address, GetLagRequestHeader.of(group, topic)));
+            } catch (BrokerRefusedException e) {
+                if (e.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+                    throw e;
+                }
+                parts.addAll(fromOffsets(address, group, topic));
+            }
+        }
+        return new LagReport(
+                parts.stream().flatMap(part -> part.topics().stream()).sorted(ORDER).toList(),
+                parts.stream().mapToDouble(LagReport::consumeTps).sum(),
+                true);
+    }
+
+    private List<LagReport> pages(String address, GetLagRequestHeader first) {
+        String what = first.group().isEmpty() ? "all groups" : "group '" + first.group() + "'";
+        List<LagReport> pages = new ArrayList<>();
+        for (GetLagRequestHeader next = first; ; ) {
+            var page =
+                    LagReport.fromJson(
+                            ask("the lag of " + what, address, RequestCode.GET_LAG, next));
+            pages.add(page);
+            if (page.isComplete() || page.topics().isEmpty()) {
+                return pages;
+            }
+            next = first.after(page.topics().get(page.topics().size() - 1));
+        }
+    }
+
+    private List<LagReport> fromOffsets(String address, String group, String topic) {
+        if (!group.isEmpty()) {
+            return List.of(fromOffsets(group, groups.progressOn(address, group, topic), topic));
+        }
+        List<LagReport> parts = new ArrayList<>();
+        groups.progressOnBroker(address, false)
+                .consumeStatsList()
+                .forEach(
+                        (name, all) ->
+                                all.forEach(stats -> parts.add(fromOffsets(name, stats, topic))));
+        return parts;
+    }
+
+    private static LagReport fromOffsets(String group, ConsumeStats stats, String wantedTopic) {
+        SortedMap<MessageQueue, List<QueueLag>> byFirstQueue = new TreeMap<>();
+        stats.offsetTable()
+                .forEach(
+                        (queue, progress) ->
+                                byFirstQueue
+                                        .computeIfAbsent(
+                                                new MessageQueue(
+                                                        queue.topic(), queue.brokerName(), 0),
+                                                first -> new ArrayList<>())
+                                        .add(
+                                                new QueueLag(
+                                                        queue.queueId(),
+                                                        progress,
+                                                        Lag.of(progress))));
+        List<TopicLag> rows = new ArrayList<>();
+        byFirstQueue.forEach(
+                (first, queues) -> {
+                    Lag sum = Lag.sum(queues.stream().map(QueueLag::lag));
+                    rows.add(
+                            new TopicLag(
+                                    group,
+                                    first.topic(),
+                                    first.brokerName(),
+                                    sum,
+                                    queues,
+                                    false,
+                                    false,
+                                    false));
+                });
+        rows.removeIf(row -> !wantedTopic.isEmpty() && !row.topic().equals(wantedTopic));
+        return new LagReport(rows, stats.consumeTps(), true);
+    }
+
+    /** Resets the offsets of a group on one broker; connected members continue from there. */
+    public List<OffsetMove> reset(String brokerAddress, ResetOffsetRequestHeader target) {
+        String what = "the reset of group '" + target.group() + "'";
+        return moves(ask(what, brokerAddress, RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, target));
+    }
+
+    /** What {@link #reset} would do now. */
+    public List<OffsetMove> previewReset(String brokerAddress, ResetOffsetRequestHeader target) {
+        return preview(target.group(), brokerAddress, RequestCode.PREVIEW_RESET_OFFSET, target);
+    }
+
+    /**
+     * Gives a group the offsets of another on one broker; connected members continue from there.
+     *
+     * @return empty if the broker does not tell what it did, like RocketMQ's
+     */
+    public Optional<List<OffsetMove>> cloneOffsets(
+            String brokerAddress, CloneGroupOffsetRequestHeader clone) {
+        String what = "the copy of offsets to group '" + clone.destGroup() + "'";
+        byte[] body = ask(what, brokerAddress, RequestCode.CLONE_GROUP_OFFSET, clone);
+        return body.length == 0 ? Optional.empty() : Optional.of(moves(body));
+    }
+
+    /** What {@link #cloneOffsets} would do now. */
+    public List<OffsetMove> previewClone(
+            String brokerAddress, CloneGroupOffsetRequestHeader clone) {
+        return preview(clone.destGroup(), brokerAddress, RequestCode.PREVIEW_CLONE_OFFSET, clone);
+    }
+
+    private List<OffsetMove> preview(String group, String address, int code, CommandHeader header) {
+        String what = "the preview for group '" + group + "'";
+        try {
+            return moves(ask(what, address, code, header));
+        } catch (BrokerRefusedException e) {
+            if (e.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+                throw new BrokerRefusedException(
+                        what,
+                        address,
+                        e.code(),
+                        "this broker has no previews; nothing was changed");
+            }
+            throw e;
+        }
+    }
+
+    private static List<OffsetMove> moves(byte[] body) {
+        return OffsetMoves.fromJson(body).moves();
+    }
+
+    private byte[] ask(String what, String address, int code, CommandHeader header) {
+        return calls.ask(what, address, RemotingCommand.request(code, header)).body();
+    }
 }

@@ -167,7 +167,7 @@ public final class Groups {
     }
 
     /** A broker that the group never used returns no queues. */
-    private ConsumeStats progressOn(String address, String group, String topic) {
+    ConsumeStats progressOn(String address, String group, String topic) {
         try {
             return ConsumeStats.fromJson(
                     calls.ask(

@@ -8,7 +8,9 @@ import io.apogeemq.admin.Subject;
 import io.apogeemq.client.admin.Groups;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.MessageQueue;
-import io.apogeemq.remoting.protocol.admin.ConsumeStats;
+import io.apogeemq.client.admin.Backlog;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.remoting.protocol.lag.LagReport;
 import io.apogeemq.remoting.protocol.group.ClientConnection;
 import io.apogeemq.remoting.protocol.group.ConsumerConnection;
 import java.util.ArrayList;
@@ -53,8 +55,8 @@ public final class ConsumerProgress {
 
     private static void runOne(Invocation call, String group) {
         Groups groups = call.admin().groups();
-        ConsumeStats stats = stats(call, groups, group);
-        if (stats.offsetTable().isEmpty()) {
+        LagReport report = report(call, group);
+        if (report.topics().isEmpty()) {
             throw new CommandFailed(
                     "group '"
                             + group
@@ -65,21 +67,31 @@ public final class ConsumerProgress {
         GroupLag lag =
                 new GroupLag(
                         group,
-                        stats,
+                        report,
+                        hasRetries(call, group),
                         showsClients,
                         showsClients ? clientByQueue(call, groups, group) : Map.of());
         call.answer(lag, lag::print);
     }
 
-    private static ConsumeStats stats(Invocation call, Groups groups, String group) {
+    private static LagReport report(Invocation call, String group) {
+        Backlog backlog = call.admin().backlog();
         Optional<String> topic = call.arguments().text("topicName");
         if (topic.isPresent()) {
-            return groups.progress(group, topic.get());
+            return backlog.ofGroup(group, topic.get());
         }
         return call.arguments()
                 .text("cluster")
-                .map(cluster -> groups.progressInCluster(group, cluster))
-                .orElseGet(() -> groups.progress(group));
+                .map(cluster -> backlog.ofGroupInCluster(group, cluster))
+                .orElseGet(() -> backlog.ofGroup(group));
+    }
+
+    /** Waiting retries count in the retry topic, whatever topic they came from. */
+    private static boolean hasRetries(Invocation call, String group) {
+        return call.arguments()
+                .text("topicName")
+                .map(GroupName.retryTopic(group)::equals)
+                .orElse(true);
     }
 
     /** The client of each queue; members that don't respond are skipped. */
@@ -119,8 +131,7 @@ public final class ConsumerProgress {
     }
 
     private static GroupOverview.Row row(Invocation call, Groups groups, String group) {
-        ConsumeStats stats = stats(call, groups, group);
         return GroupOverview.Row.of(
-                group, groups.members(group), stats.consumeTps(), stats.behind());
+                group, groups.members(group), report(call, group), hasRetries(call, group));
     }
 }

@@ -5,24 +5,32 @@ import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import io.apogeemq.remoting.protocol.admin.QueueProgress;
+import io.apogeemq.remoting.protocol.lag.Lag;
+import io.apogeemq.remoting.protocol.lag.LagReport;
+import io.apogeemq.remoting.protocol.lag.QueueLag;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
 import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * The lag of a group by queue.
  *
+ * @param hasRetries whether the report covers the retry topic, where waiting retries count
  * @param clientByQueue address of the client that consumes each queue, if known
  */
 record GroupLag(
         String group,
-        ConsumeStats stats,
+        LagReport report,
+        boolean hasRetries,
         boolean showsClients,
         Map<MessageQueue, String> clientByQueue)
         implements JsonBody {
-    private static final String UNKNOWN = "N/A";
 
     void print(PrintStream out) {
         TextTable table =
@@ -35,80 +43,128 @@ record GroupLag(
         if (showsClients) {
             table.column("#Client IP", 20);
         }
-        table.column("#Diff", 20).column("#Inflight", 20).column("#LastTime", 20);
-        stats.offsetTable().forEach((queue, progress) -> addRow(table, queue, progress));
+        table.column("#Diff", 20)
+                .column("#Inflight", 20)
+                .column("#LastTime", 20)
+                .column("#Oldest", 7);
+        report.topics()
+                .forEach(topic -> topic.queues().forEach(queue -> table.row(cells(topic, queue))));
         table.print(out);
         out.println();
-        out.println(String.format(Locale.ROOT, "Consume TPS: %.2f", stats.consumeTps()));
-        out.println("Consume Diff Total: " + stats.behind());
-        out.println("Consume Inflight Total: " + inflightTotal());
+        printTotal(out, report.total());
+        printNotes(out, report.total());
     }
 
-    private void addRow(TextTable table, MessageQueue queue, QueueProgress progress) {
-        String time =
-                progress.lastTimestamp() > 0 ? TimeText.seconds(progress.lastTimestamp()) : UNKNOWN;
+    private Object[] cells(TopicLag topic, QueueLag queue) {
+        QueueProgress progress = queue.progress();
+        List<Object> cells =
+                new ArrayList<>(
+                        List.of(
+                                topic.topic(),
+                                topic.brokerName(),
+                                queue.queueId(),
+                                progress.brokerOffset(),
+                                progress.consumerOffset()));
         if (showsClients) {
-            table.row(
-                    queue.topic(),
-                    queue.brokerName(),
-                    queue.queueId(),
-                    progress.brokerOffset(),
-                    progress.consumerOffset(),
-                    clientByQueue.getOrDefault(queue, UNKNOWN),
-                    progress.behind(),
-                    inflight(progress),
-                    time);
-        } else {
-            table.row(
-                    queue.topic(),
-                    queue.brokerName(),
-                    queue.queueId(),
-                    progress.brokerOffset(),
-                    progress.consumerOffset(),
-                    progress.behind(),
-                    inflight(progress),
-                    time);
+            cells.add(clientByQueue.getOrDefault(key(topic, queue), LagText.UNKNOWN));
         }
+        cells.add(queue.lag().behind());
+        cells.add(queue.lag().inFlight());
+        cells.add(
+                progress.lastTimestamp() > 0
+                        ? TimeText.seconds(progress.lastTimestamp())
+                        : LagText.UNKNOWN);
+        cells.add(LagText.time(queue.lag().oldestAgeMillis()));
+        return cells.toArray();
+    }
+
+    private void printTotal(PrintStream out, Lag total) {
+        out.println(String.format(Locale.ROOT, "Consume TPS: %.2f", report.consumeTps()));
+        out.println("Consume Diff Total: " + total.behind());
+        out.println("Consume Inflight Total: " + total.inFlight());
+        out.println("Ready: " + total.ready());
+        if (hasRetries) {
+            out.println("Waiting For Retry: " + LagText.count(total.waitingRetries()));
+        }
+        out.println("Oldest Message: " + LagText.time(total.oldestAgeMillis()));
+        out.println("Time To Catch Up: " + LagText.time(total.catchUpMillis()));
+        out.println("Time Until Retention: " + LagText.time(total.retentionMillis()));
+    }
+
+    private void printNotes(PrintStream out, Lag total) {
+        report.topics().stream()
+                .filter(TopicLag::isPaused)
+                .forEach(it -> out.println("Paused: " + it.topic() + " on " + it.brokerName()));
+        if (total.lost() > 0) {
+            out.println(
+                    "Lost: "
+                            + total.lost()
+                            + " messages were deleted by retention before the group consumed them");
+        }
+        if (total.unreadable() > 0) {
+            out.println(
+                    "Unreadable: "
+                            + total.unreadable()
+                            + " more messages wait in queues beyond readQueueNums");
+        }
+        if (any(TopicLag::isBroadcasting)) {
+            out.println(
+                    "Broadcasting: members keep their own offsets, so these counts are not their lag");
+        }
+        if (any(TopicLag::isFiltered)) {
+            out.println("Filtered: the counts include messages that the group's filter will skip");
+        }
+    }
+
+    private boolean any(Predicate<TopicLag> condition) {
+        return report.topics().stream().anyMatch(condition);
     }
 
     @Override
     public void write(JsonOut out) {
+        Lag total = report.total();
         out.beginObject()
-                .member("consumeTps", stats.consumeTps())
-                .member("diffTotal", stats.behind())
-                .member("groupName", group)
-                .member("inflightTotal", inflightTotal())
-                .name("queues")
-                .beginArray();
-        stats.offsetTable().forEach((queue, progress) -> writeRow(out, queue, progress));
+                .member("consumeTps", report.consumeTps())
+                .member("diffTotal", total.behind())
+                .member("groupName", group);
+        LagText.writeTotal(out, total, hasRetries ? total.waitingRetries() : OptionalLong.empty());
+        writeIfTrue(out, "broadcasting", any(TopicLag::isBroadcasting));
+        writeIfTrue(out, "filtered", any(TopicLag::isFiltered));
+        writeIfTrue(out, "paused", any(TopicLag::isPaused));
+        out.name("queues").beginArray();
+        report.topics()
+                .forEach(topic -> topic.queues().forEach(queue -> writeRow(out, topic, queue)));
         out.endArray().endObject();
     }
 
-    private void writeRow(JsonOut out, MessageQueue queue, QueueProgress progress) {
+    private void writeRow(JsonOut out, TopicLag topic, QueueLag queue) {
+        QueueProgress progress = queue.progress();
         out.beginObject()
-                .member("brokerName", queue.brokerName())
-                .member("brokerOffset", progress.brokerOffset());
-        if (clientByQueue.containsKey(queue)) {
-            out.member("clientIp", clientByQueue.get(queue));
-        }
-        out.member("consumerOffset", progress.consumerOffset())
-                .member("diff", progress.behind())
-                .member("inflight", inflight(progress));
+                .member("brokerName", topic.brokerName())
+                .member("brokerOffset", progress.brokerOffset())
+                .memberUnlessEmpty("clientIp", clientByQueue.getOrDefault(key(topic, queue), ""))
+                .member("consumerOffset", progress.consumerOffset())
+                .member("diff", queue.lag().behind())
+                .member("inflight", queue.lag().inFlight());
         if (progress.lastTimestamp() > 0) {
             out.member("lastTime", TimeText.iso(progress.lastTimestamp()));
         }
-        out.member("lastTimestamp", progress.lastTimestamp())
-                .member("queueId", queue.queueId())
-                .member("topic", queue.topic())
+        out.member("lastTimestamp", progress.lastTimestamp());
+        LagText.writeTime(out, "oldestAgeMillis", queue.lag().oldestAgeMillis());
+        writeIfTrue(out, "paused", topic.isPaused());
+        out.member("queueId", queue.queueId())
+                .member("ready", queue.lag().ready())
+                .member("topic", topic.topic())
                 .endObject();
     }
 
-    private long inflightTotal() {
-        return stats.offsetTable().values().stream().mapToLong(GroupLag::inflight).sum();
+    private static void writeIfTrue(JsonOut out, String name, boolean value) {
+        if (value) {
+            out.member(name, true);
+        }
     }
 
-    /** Messages pulled but not committed; 4.x brokers don't report the pull offset. */
-    private static long inflight(QueueProgress progress) {
-        return Math.max(0, progress.pullOffset() - progress.consumerOffset());
+    private static MessageQueue key(TopicLag topic, QueueLag queue) {
+        return new MessageQueue(topic.topic(), topic.brokerName(), queue.queueId());
     }
 }

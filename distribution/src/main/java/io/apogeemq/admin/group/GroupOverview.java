@@ -7,6 +7,10 @@ import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.group.ClientConnection;
 import io.apogeemq.remoting.protocol.group.ConsumerConnection;
+import io.apogeemq.remoting.protocol.lag.Lag;
+import io.apogeemq.remoting.protocol.lag.LagReport;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
+import java.util.OptionalLong;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
@@ -25,14 +29,17 @@ record GroupOverview(List<Row> rows) implements JsonBody {
             String version,
             String type,
             String model,
-            double tps,
-            long diffTotal)
+            LagReport report,
+            boolean hasRetries)
             implements JsonBody {
 
         static Row of(
-                String group, Optional<ConsumerConnection> online, double tps, long diffTotal) {
+                String group,
+                Optional<ConsumerConnection> online,
+                LagReport report,
+                boolean hasRetries) {
             if (online.isEmpty()) {
-                return new Row(group, 0, "OFFLINE", "", "", tps, diffTotal);
+                return new Row(group, 0, "OFFLINE", "", "", report, hasRetries);
             }
             ConsumerConnection members = online.get();
             int version =
@@ -46,8 +53,16 @@ record GroupOverview(List<Row> rows) implements JsonBody {
                     VersionText.of(version),
                     text(members.consumeType()),
                     members.messageModel().name(),
-                    tps,
-                    diffTotal);
+                    report,
+                    hasRetries);
+        }
+
+        OptionalLong waitingRetries() {
+            return hasRetries ? report.total().waitingRetries() : OptionalLong.empty();
+        }
+
+        boolean isPaused() {
+            return report.topics().stream().anyMatch(TopicLag::isPaused);
         }
 
         private static String text(ConsumeType type) {
@@ -61,14 +76,18 @@ record GroupOverview(List<Row> rows) implements JsonBody {
         @Override
         public void write(JsonOut out) {
             out.beginObject()
-                    .member("consumeTps", tps)
+                    .member("consumeTps", report.consumeTps())
                     .member("count", members)
-                    .member("diffTotal", diffTotal)
+                    .member("diffTotal", report.total().behind())
                     .member("groupName", group)
                     .memberUnlessEmpty("messageModel", model)
                     .memberUnlessEmpty("type", type)
-                    .member("version", version)
-                    .endObject();
+                    .member("version", version);
+            LagText.writeTotal(out, report.total(), waitingRetries());
+            if (isPaused()) {
+                out.member("paused", true);
+            }
+            out.endObject();
         }
     }
 
@@ -81,16 +100,27 @@ record GroupOverview(List<Row> rows) implements JsonBody {
                         .column("#Type", 5)
                         .column("#Model", 14)
                         .column("#TPS", 5)
-                        .column("#Diff Total", 11);
+                        .column("#Diff Total", 11)
+                        .column("#Retries", 8)
+                        .column("#Oldest", 7)
+                        .column("#CatchUp", 8)
+                        .column("#Retention", 10)
+                        .column("#State", 6);
         for (Row row : rows) {
+            Lag total = row.report.total();
             table.row(
                     row.group,
                     row.members,
                     row.version,
                     row.type,
                     row.model,
-                    String.format(Locale.ROOT, "%.0f", row.tps),
-                    row.diffTotal);
+                    String.format(Locale.ROOT, "%.0f", row.report.consumeTps()),
+                    total.behind(),
+                    LagText.count(row.waitingRetries()),
+                    LagText.time(total.oldestAgeMillis()),
+                    LagText.time(total.catchUpMillis()),
+                    LagText.time(total.retentionMillis()),
+                    row.isPaused() ? "PAUSED" : "");
         }
         table.print(out);
     }

@@ -7,13 +7,10 @@ import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.UsageProblem;
-import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.admin.output.TimeText;
-import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.client.admin.Backlog;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.apache.commons.cli.Options;
 
 /**
@@ -23,9 +20,9 @@ import org.apache.commons.cli.Options;
  * <p>Threads: confined to the main thread.
  */
 public final class ResetOffset {
-    private static final int ALL_QUEUES = -1;
-    private static final int TO_THE_END = -1; // exact, unlike a time when clocks differ
-    private static final int COLUMN = 40;
+    static final int ALL_QUEUES = -1;
+    static final int NO_OFFSET = -1;
+    static final int TO_THE_END = -1; // exact, unlike a time when clocks differ
 
     private ResetOffset() {}
 
@@ -56,10 +53,12 @@ public final class ResetOffset {
                                 OptionTexts.value(
                                         "o",
                                         "offset",
-                                        "reset to this offset instead of -s; needs -q")),
+                                        "reset to this offset instead of -s; needs -q"))
+                        .addOption(MoveReport.dryRunOption()),
                 List.of(
                         "-g billing -t orders -s now",
-                        "-g billing -t orders -s 2026-01-31#08:00:00:000"),
+                        "-g billing -t orders -s 2026-01-31#08:00:00:000",
+                        "-g billing -t orders -s 2026-01-31#08:00:00:000 --dryRun"),
                 ResetOffset::run);
     }
 
@@ -83,45 +82,36 @@ public final class ResetOffset {
                         arguments.require("topic"),
                         arguments.require("group"),
                         arguments.intOr("queue", ALL_QUEUES, 0, Integer.MAX_VALUE),
-                        arguments.longOr("offset", -1, 0, Long.MAX_VALUE),
+                        arguments.longOr("offset", NO_OFFSET, 0, Long.MAX_VALUE),
                         millis == now ? TO_THE_END : millis,
                         arguments.booleanOr("force", true));
         Targets targets =
                 arguments.has("broker")
                         ? Targets.ofBroker(arguments.require("broker"))
                         : Targets.ofTopic(call, header.topic(), arguments.text("cluster"));
-        SortedMap<MessageQueue, Long> offsets = new TreeMap<>();
-        targets.each(
-                address -> offsets.putAll(call.admin().groups().resetOffsets(address, header)));
-        call.line(
-                String.format(
-                        "start reset consumer offset by specified, group[%s], topic[%s], force[%s],"
-                                + " timestamp(string)[%s], timestamp(long)[%d]",
-                        header.group(), header.topic(), header.force(), when, millis));
-        call.answer(
-                json -> {
-                    json.beginObject().name("queues").beginArray();
-                    offsets.forEach(
-                            (queue, offset) ->
-                                    json.beginObject()
-                                            .member("brokerName", queue.brokerName())
-                                            .member("offset", offset)
-                                            .member("queueId", queue.queueId())
-                                            .endObject());
-                    json.endArray().member("topic", header.topic()).endObject();
-                },
-                out -> {
-                    TextTable table =
-                            new TextTable()
-                                    .column("#brokerName", COLUMN)
-                                    .column("#queueId", COLUMN)
-                                    .column("#offset", COLUMN);
-                    offsets.forEach(
-                            (queue, offset) ->
-                                    table.row(queue.brokerName(), queue.queueId(), offset));
-                    table.print(out);
-                });
+        MoveReport report = reset(call, targets, header);
+        if (report.isDryRun()) {
+            call.answer(report, report::print);
+        } else {
+            call.line(
+                    String.format(
+                            "start reset consumer offset by specified, group[%s], topic[%s], force[%s],"
+                                    + " timestamp(string)[%s], timestamp(long)[%d]",
+                            header.group(), header.topic(), header.force(), when, millis));
+            call.answer(report, report::printOffsets);
+        }
         targets.requireAll();
+    }
+
+    /** Resets the group on each broker, unless this is a dry run. */
+    static MoveReport reset(Invocation call, Targets brokers, ResetOffsetRequestHeader header) {
+        Backlog backlog = call.admin().backlog();
+        return MoveReport.collect(
+                call,
+                header.topic(),
+                brokers,
+                address -> backlog.reset(address, header),
+                address -> backlog.previewReset(address, header));
     }
 
     private static void requireTogether(Arguments arguments, String option, String other) {

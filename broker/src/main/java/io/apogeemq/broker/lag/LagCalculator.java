@@ -1,0 +1,291 @@
+package io.apogeemq.broker.lag;
+
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.RetentionKeys;
+import io.apogeemq.broker.delay.WaitingRetries;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.group.ConsumerGroup;
+import io.apogeemq.broker.group.ConsumerGroups;
+import io.apogeemq.broker.group.GroupConfigs;
+import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.offset.QueueStanding;
+import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.protocol.admin.QueueProgress;
+import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
+import io.apogeemq.remoting.protocol.lag.Lag;
+import io.apogeemq.remoting.protocol.lag.QueueLag;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.retention.RetentionTask;
+import java.io.IOException;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The one calculation of lag. It needs no member of a group, and its cost does not depend on the
+ * size of a backlog: for each queue it reads the store times of two messages.
+ *
+ * <p>Threads: any that may block on the disk.
+ */
+final class LagCalculator {
+    private static final OptionalLong UNKNOWN = OptionalLong.empty();
+
+    private record Row(String group, String topic) {}
+
+    private final FeatureHost host;
+    private final MessageStore store;
+    private final TopicConfigs topics;
+    private final GroupConfigs groups;
+    private final ConsumerGroups consumers;
+    private final ConsumerOffsets offsets;
+    private final Optional<WaitingRetries> retries;
+    private final Map<Row, Pace> paces = new ConcurrentHashMap<>();
+
+    /** @param retries of a master */
+    LagCalculator(
+            FeatureHost host,
+            TopicConfigs topics,
+            GroupConfigs groups,
+            ConsumerGroups consumers,
+            ConsumerOffsets offsets,
+            Optional<WaitingRetries> retries) {
+        this.host = host;
+        this.store = host.store();
+        this.topics = topics;
+        this.groups = groups;
+        this.consumers = consumers;
+        this.offsets = offsets;
+        this.retries = retries;
+    }
+
+    /** The topics in which a group has offsets, without those that its members no longer subscribe to. */
+    SortedSet<String> topicsOf(String group) {
+        SortedSet<String> found = offsets.topicsOf(group);
+        Set<String> subscribed = consumers.find(group).subscriptions().keySet();
+        if (!subscribed.isEmpty()) {
+            found.retainAll(subscribed);
+        }
+        return found;
+    }
+
+    /** The lag in each readable queue. */
+    List<QueueLag> queues(String group, TopicConfig topic) {
+        boolean isOnline = consumers.find(group).hasMembers();
+        List<QueueLag> queues = new ArrayList<>();
+        for (int queueId = 0; queueId < topic.readQueueNums(); queueId++) {
+            queues.add(queue(group, topic.topicName(), queueId, isOnline));
+        }
+        return queues;
+    }
+
+    private QueueLag queue(String group, String topic, int queueId, boolean isOnline) {
+        var at = QueueStanding.of(offsets, store, group, topic, queueId);
+        long next = at.next();
+        var progress =
+                new QueueProgress(
+                        at.end(),
+                        next,
+                        Math.max(0, store.storeTimestamp(topic, queueId, next - 1)),
+                        Math.max(next, at.within(offsets.pulled(group, topic, queueId))));
+        long inFlight = isOnline ? Lag.of(progress).inFlight() : 0; // else they come again
+        OptionalLong age = next == at.end() ? OptionalLong.of(0) : age(topic, queueId, next);
+        return new QueueLag(
+                queueId,
+                progress,
+                new Lag(
+                        progress.behind() - inFlight,
+                        inFlight,
+                        lost(at, topic, queueId),
+                        0,
+                        UNKNOWN,
+                        age,
+                        UNKNOWN,
+                        UNKNOWN));
+    }
+
+    private OptionalLong age(String topic, int queueId, long queueOffset) {
+        long stored = store.storeTimestamp(topic, queueId, queueOffset);
+        return stored == MessageStore.NONE
+                ? UNKNOWN
+                : OptionalLong.of(Math.max(0, host.clock().millis() - stored));
+    }
+
+    /** Offsets below the first message of a topic that was created again never had one for this group. */
+    private long lost(QueueStanding at, String topic, int queueId) {
+        if (!at.hasOffset() || at.committed() >= at.begin()) {
+            return 0;
+        }
+        return Math.max(
+                0, at.begin() - Math.max(at.committed(), store.firstOffset(topic, queueId)));
+    }
+
+    /** Begins a reading of all figures. */
+    Reading read() {
+        return new Reading();
+    }
+
+    /** Samples how far all groups are, and forgets those that are gone. Reads no file. */
+    void samplePaces() {
+        Set<Row> present = new HashSet<>();
+        for (String group : offsets.groups()) {
+            for (String topic : offsets.topicsOf(group)) {
+                present.add(new Row(group, topic));
+                topics.find(topic).ifPresent(it -> paceOf(group, it).add(sample(group, it)));
+            }
+        }
+        paces.keySet().retainAll(present);
+    }
+
+    private Pace paceOf(String group, TopicConfig topic) {
+        return paces.computeIfAbsent(new Row(group, topic.topicName()), row -> new Pace());
+    }
+
+    private Pace.Sample sample(String group, TopicConfig topic) {
+        long committed = 0;
+        long end = 0;
+        long epoch = (long) topic.readQueueNums() << Integer.SIZE;
+        for (int queueId = 0; queueId < topic.readQueueNums(); queueId++) {
+            var at = QueueStanding.of(offsets, store, group, topic.topicName(), queueId);
+            // Not next(): what retention deletes is no progress. Nor is a group's first offset.
+            committed += at.committed();
+            end += at.end();
+            epoch += offsets.resets(group, topic.topicName(), queueId) + (at.hasOffset() ? 1 : 0);
+        }
+        return new Pace.Sample(host.clock().millis(), committed, end, epoch);
+    }
+
+    /** The figures of many groups at about one time. Confined to one thread. */
+    final class Reading {
+        private final Optional<RetentionForecast> forecast = forecast();
+        private final long logFileBytes =
+                host.live().values().bytes(BrokerConfigKeys.MAPPED_FILE_SIZE_COMMIT_LOG);
+        private boolean areRetriesFresh;
+
+        private Reading() {}
+
+        TopicLag of(String group, TopicConfig topic) {
+            String name = topic.topicName();
+            ConsumerGroup members = consumers.find(group);
+            boolean isPaused = groups.isReadForbidden(group, name);
+            boolean hasTimes = !members.isBroadcasting();
+            // Retries first: one that is delivered meanwhile counts twice, rather than not at all.
+            OptionalLong waiting = waitingRetries(group, name);
+            List<QueueLag> queues = queues(group, topic);
+            Lag sum = Lag.sum(queues.stream().map(QueueLag::lag));
+            return new TopicLag(
+                    group,
+                    name,
+                    host.identity().brokerName(),
+                    new Lag(
+                            sum.ready(),
+                            sum.inFlight(),
+                            sum.lost(),
+                            unreadable(group, topic),
+                            waiting,
+                            hasTimes ? sum.oldestAgeMillis() : UNKNOWN,
+                            hasTimes ? catchUp(group, topic, sum, isPaused) : UNKNOWN,
+                            hasTimes ? retention(name, queues, sum) : UNKNOWN),
+                    queues,
+                    isPaused,
+                    members.isBroadcasting(),
+                    isFilter(members.subscriptionOrNull(name)));
+        }
+
+        private OptionalLong waitingRetries(String group, String topic) {
+            if (!topic.equals(GroupName.retryTopic(group))) {
+                return OptionalLong.of(0);
+            }
+            if (retries.isEmpty()) {
+                return UNKNOWN;
+            }
+            if (!areRetriesFresh) {
+                retries.get().refresh();
+                areRetriesFresh = true;
+            }
+            return retries.get().count(topic);
+        }
+
+        private OptionalLong retention(String topic, List<QueueLag> queues, Lag sum) {
+            if (sum.behind() == 0) {
+                return OptionalLong.of(Lag.NEVER);
+            }
+            if (forecast.isEmpty() || sum.oldestAgeMillis().isEmpty()) {
+                return UNKNOWN;
+            }
+            QueueLag oldest =
+                    queues.stream()
+                            .filter(it -> it.lag().behind() > 0)
+                            .max(
+                                    Comparator.comparingLong(
+                                            it -> it.lag().oldestAgeMillis().orElseThrow()))
+                            .orElseThrow();
+            return OptionalLong.of(retention(topic, oldest, forecast.get()));
+        }
+
+        private long retention(String topic, QueueLag queue, RetentionForecast now) {
+            long offset = queue.progress().consumerOffset();
+            long stored = store.storeTimestamp(topic, queue.queueId(), offset); // just deleted: -1
+            long at = store.physicalOffset(topic, queue.queueId(), offset);
+            boolean isInNewestFile = at / logFileBytes == store.offsets().max() / logFileBytes;
+            long ofFile = isInNewestFile ? now.ofNewestFile() : now.ofMessage(stored);
+            return TopicName.isDeadLetter(topic)
+                    ? Math.min(ofFile, now.ofDeadLetter(stored))
+                    : ofFile;
+        }
+    }
+
+    private Optional<RetentionForecast> forecast() {
+        RetentionTask retention = store.retention();
+        try {
+            return Optional.of(
+                    new RetentionForecast(
+                            RetentionKeys.read(host.live().values()),
+                            Math.max(
+                                    retention.logDisk().usedRatio(),
+                                    retention.rootDisk().usedRatio()),
+                            host.clock().millis(),
+                            ZoneId.systemDefault()));
+        } catch (IOException e) {
+            return Optional
+                    .empty(); // brokerStatus reports the disk; the other figures are still needed
+        }
+    }
+
+    /** Messages in queues that are only written, or that a shrunk topic no longer has. */
+    private long unreadable(String group, TopicConfig topic) {
+        String name = topic.topicName();
+        int bound = Math.max(topic.writeQueueNums(), offsets.queueIdBound(group, name));
+        long messages = 0;
+        for (int queueId = topic.readQueueNums(); queueId < bound; queueId++) {
+            var at = QueueStanding.of(offsets, store, group, name, queueId);
+            if (at.hasOffset() || queueId < topic.writeQueueNums()) {
+                messages += at.end() - at.next();
+            }
+        }
+        return messages;
+    }
+
+    private OptionalLong catchUp(String group, TopicConfig topic, Lag lag, boolean isPaused) {
+        return isPaused && lag.ready() > 0
+                ? OptionalLong.of(Lag.NEVER)
+                : paceOf(group, topic).catchUpMillis(sample(group, topic), lag.behind());
+    }
+
+    private static boolean isFilter(SubscriptionData subscription) {
+        return subscription != null
+                && !subscription.subString().isBlank()
+                && !subscription.subString().equals(SubscriptionData.ALL);
+    }
+}

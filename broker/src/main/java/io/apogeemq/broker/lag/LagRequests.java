@@ -1,0 +1,200 @@
+package io.apogeemq.broker.lag;
+
+import io.apogeemq.broker.config.BrokerIdentity;
+import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.stats.BrokerStats;
+import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.FrameDecoder;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.protocol.admin.BrokerConsumeStats;
+import io.apogeemq.remoting.protocol.admin.ConsumeStats;
+import io.apogeemq.remoting.protocol.admin.GetBrokerConsumeStatsRequestHeader;
+import io.apogeemq.remoting.protocol.admin.GetConsumeStatsRequestHeader;
+import io.apogeemq.remoting.protocol.admin.QueueProgress;
+import io.apogeemq.remoting.protocol.lag.GetLagRequestHeader;
+import io.apogeemq.remoting.protocol.lag.Lag;
+import io.apogeemq.remoting.protocol.lag.LagReport;
+import io.apogeemq.remoting.protocol.lag.QueueLag;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestRefused;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Answers with what the {@link LagCalculator} finds: in full (GET_LAG, 30050), or as the offsets that
+ * RocketMQ's tools ask for, of one group (208) or of all (317).
+ *
+ * <p>Threads: the admin executor.
+ */
+final class LagRequests {
+    /** A page has whole topics, so a larger one gets a page of its own. */
+    private static final int QUEUES_PER_PAGE = 2_000;
+
+    private static final int ROW_BYTES = 120; // of JSON in 208 and 317, beside the names
+
+    private final LagCalculator calculator;
+    private final ConsumerOffsets offsets;
+    private final TopicConfigs topics;
+    private final BrokerStats stats;
+    private final BrokerIdentity identity;
+
+    LagRequests(
+            LagCalculator calculator,
+            ConsumerOffsets offsets,
+            TopicConfigs topics,
+            BrokerStats stats,
+            BrokerIdentity identity) {
+        this.calculator = calculator;
+        this.offsets = offsets;
+        this.topics = topics;
+        this.stats = stats;
+        this.identity = identity;
+    }
+
+    /** Handles GET_LAG. */
+    void lag(RemotingCommand request, Reply reply) {
+        answer(reply, page(GetLagRequestHeader.read(request.fields())));
+    }
+
+    private LagReport page(GetLagRequestHeader asked) {
+        SortedSet<String> groups =
+                asked.group().isEmpty() ? offsets.groups() : new TreeSet<>(List.of(asked.group()));
+        LagCalculator.Reading reading = calculator.read();
+        List<TopicLag> rows = new ArrayList<>();
+        double consumeTps = 0;
+        int queues = 0;
+        for (String group : groups.tailSet(asked.afterGroup())) {
+            for (TopicConfig topic : existing(wantedTopics(asked, group))) {
+                queues += Math.max(1, topic.readQueueNums());
+                if (queues > QUEUES_PER_PAGE && !rows.isEmpty()) {
+                    return new LagReport(rows, consumeTps, false);
+                }
+                TopicLag row = reading.of(group, topic);
+                if (!asked.topic().isEmpty() || isWorthListing(row)) {
+                    rows.add(row);
+                    consumeTps += stats.consumeRate(group, row.topic());
+                }
+            }
+        }
+        return new LagReport(rows, consumeTps, true);
+    }
+
+    private SortedSet<String> wantedTopics(GetLagRequestHeader asked, String group) {
+        SortedSet<String> wanted = calculator.topicsOf(group);
+        wanted.add(GroupName.retryTopic(group)); // retries wait before there is an offset
+        if (!asked.topic().isEmpty()) {
+            if (!asked.group().isEmpty()) {
+                wanted.add(asked.topic());
+            }
+            wanted.retainAll(List.of(asked.topic()));
+        }
+        if (group.equals(asked.afterGroup())) {
+            wanted.removeIf(topic -> topic.compareTo(asked.afterTopic()) <= 0);
+        }
+        return wanted;
+    }
+
+    /** Every group that has connected has a retry topic, even if it has never consumed. */
+    private boolean isWorthListing(TopicLag row) {
+        Lag lag = row.lag();
+        return offsets.queueIdBound(row.group(), row.topic()) > 0
+                || lag.behind() > 0
+                || lag.waitingRetries().orElse(1) > 0;
+    }
+
+    /** Handles GET_CONSUME_STATS. */
+    void consumeStats(RemotingCommand request, Reply reply) {
+        var header = GetConsumeStatsRequestHeader.read(request.fields());
+        String group = header.consumerGroup();
+        SortedMap<MessageQueue, QueueProgress> table = new TreeMap<>();
+        double consumeTps = 0;
+        long answerBytes = 0;
+        for (TopicConfig topic : existing(wantedTopics(header))) {
+            answerBytes = withRowsOf(topic, answerBytes);
+            table.putAll(progress(topic, calculator.queues(group, topic)));
+            consumeTps += stats.consumeRate(group, topic.topicName());
+        }
+        answer(reply, new ConsumeStats(table, consumeTps));
+    }
+
+    private Collection<String> wantedTopics(GetConsumeStatsRequestHeader header) {
+        if (!header.topic().isEmpty()) {
+            return List.of(header.topic());
+        }
+        if (!header.topicList().isEmpty()) {
+            return List.of(header.topicList().split(";"));
+        }
+        return calculator.topicsOf(header.consumerGroup());
+    }
+
+    /** Handles GET_BROKER_CONSUME_STATS: all groups with offsets. */
+    void consumeStatsOfAll(RemotingCommand request, Reply reply) {
+        boolean onlyOrdered = GetBrokerConsumeStatsRequestHeader.read(request.fields()).ordered();
+        Map<String, List<ConsumeStats>> byGroup = new TreeMap<>();
+        List<Lag> sums = new ArrayList<>();
+        long answerBytes = 0;
+        for (String group : offsets.groups()) {
+            for (TopicConfig topic : existing(offsets.topicsOf(group))) {
+                if (topic.order() || !onlyOrdered) {
+                    answerBytes = withRowsOf(topic, answerBytes);
+                    List<QueueLag> queues = calculator.queues(group, topic);
+                    double tps = stats.consumeRate(group, topic.topicName());
+                    byGroup.computeIfAbsent(group, name -> new ArrayList<>())
+                            .add(new ConsumeStats(progress(topic, queues), tps));
+                    sums.add(Lag.sum(queues.stream().map(QueueLag::lag)));
+                }
+            }
+        }
+        Lag total = Lag.sum(sums.stream());
+        answer(
+                reply,
+                new BrokerConsumeStats(
+                        identity.address(), total.behind(), total.inFlight(), byGroup));
+    }
+
+    private List<TopicConfig> existing(Collection<String> names) {
+        return names.stream().flatMap(name -> topics.find(name).stream()).toList();
+    }
+
+    /** The size of an answer with one more topic; refuses what is too large for a frame, and for the heap. */
+    private long withRowsOf(TopicConfig topic, long answerBytes) {
+        int rowBytes = ROW_BYTES + topic.topicName().length() + identity.brokerName().length();
+        long sum = answerBytes + (long) rowBytes * topic.readQueueNums();
+        if (sum > FrameDecoder.MAX_FRAME_BYTES) {
+            throw new RequestRefused(
+                    ResponseCode.SYSTEM_ERROR,
+                    "broker '"
+                            + identity.brokerName()
+                            + "' has more queues with progress than fit into an answer; ask for one"
+                            + " group and topic (mqadmin consumerProgress -g GROUP -t TOPIC)");
+        }
+        return sum;
+    }
+
+    private SortedMap<MessageQueue, QueueProgress> progress(
+            TopicConfig topic, List<QueueLag> queues) {
+        SortedMap<MessageQueue, QueueProgress> table = new TreeMap<>();
+        for (QueueLag queue : queues) {
+            table.put(
+                    new MessageQueue(topic.topicName(), identity.brokerName(), queue.queueId()),
+                    queue.progress());
+        }
+        return table;
+    }
+
+    private static void answer(Reply reply, JsonBody body) {
+        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, body.toJson()));
+    }
+}

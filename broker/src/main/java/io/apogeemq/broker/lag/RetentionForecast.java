@@ -1,0 +1,55 @@
+package io.apogeemq.broker.lag;
+
+import io.apogeemq.remoting.protocol.lag.Lag;
+import io.apogeemq.store.retention.RetentionConfig;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+
+/**
+ * The least time until retention deletes a message, if the disk stays as full as it is. It follows
+ * {@link io.apogeemq.store.retention.RetentionPlan}, which deletes a file when its newest message has
+ * expired: so it may take longer. Immutable.
+ *
+ * @param diskRatio usage of the fullest disk
+ * @param zone of the delete hours
+ */
+record RetentionForecast(RetentionConfig config, double diskRatio, long nowMillis, ZoneId zone) {
+    private static final int HOURS_SEARCHED = 48; // daylight saving time can drop an hour of a day
+
+    /** For a message in any log file but the newest. */
+    long ofMessage(long storeMillis) {
+        return config.isForced() && diskRatio > config.forceRatio() ? 0 : untilDeleted(storeMillis);
+    }
+
+    /** The newest file stays until later messages have filled it. */
+    long ofNewestFile() {
+        return untilDeleted(nowMillis);
+    }
+
+    /** Dead letters also expire one by one, at any hour. */
+    long ofDeadLetter(long storeMillis) {
+        return expiry(storeMillis) - nowMillis;
+    }
+
+    private long untilDeleted(long storeMillis) {
+        long expiry = expiry(storeMillis);
+        if (diskRatio > config.cleanRatio()) {
+            return expiry - nowMillis;
+        }
+        ZonedDateTime hour =
+                Instant.ofEpochMilli(expiry).atZone(zone).truncatedTo(ChronoUnit.HOURS);
+        for (int i = 0; i < HOURS_SEARCHED; i++, hour = hour.plus(Duration.ofHours(1))) {
+            if (config.deleteHours().contains(hour.getHour())) {
+                return Math.max(expiry, hour.toInstant().toEpochMilli()) - nowMillis;
+            }
+        }
+        return Lag.NEVER;
+    }
+
+    private long expiry(long storeMillis) {
+        return Math.max(nowMillis, storeMillis + config.fileReservedTime().toMillis());
+    }
+}

@@ -1,0 +1,100 @@
+package io.apogeemq.admin.group;
+
+import io.apogeemq.admin.Arguments;
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.Targets;
+import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.client.admin.Backlog;
+import io.apogeemq.remoting.protocol.lag.CloneGroupOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.lag.OffsetMove;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.commons.cli.Options;
+
+/** Gives a group the offsets of another in a topic. Threads: confined to the main thread. */
+final class CloneGroupOffset {
+    private CloneGroupOffset() {}
+
+    static Command command() {
+        return new Command(
+                Subject.GROUPS,
+                "cloneGroupOffset",
+                "copy the offsets of one consumer group to another",
+                new Options()
+                        .addOption(
+                                OptionTexts.required(
+                                        "s", "srcGroup", "the group whose offsets are copied"))
+                        .addOption(
+                                OptionTexts.required(
+                                        "d",
+                                        "destGroup",
+                                        "the group that gets them; it must exist"))
+                        .addOption(OptionTexts.required("t", "topic", "name of the topic"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "o",
+                                        "offline",
+                                        "without effect: either group may be online or not"))
+                        .addOption(MoveReport.dryRunOption()),
+                List.of(
+                        "-s billing -d billing-v2 -t orders --dryRun",
+                        "-s billing -d billing-v2 -t orders"),
+                CloneGroupOffset::run);
+    }
+
+    private static void run(Invocation call) {
+        Arguments arguments = call.arguments();
+        // Without offline=true RocketMQ's broker may skip the topic, and still report success.
+        var header =
+                new CloneGroupOffsetRequestHeader(
+                        arguments.require("srcGroup"),
+                        arguments.require("destGroup"),
+                        arguments.require("topic"),
+                        true);
+        if (header.srcGroup().equals(header.destGroup())) {
+            throw new UsageProblem("--srcGroup and --destGroup must be two groups");
+        }
+        Backlog backlog = call.admin().backlog();
+        Targets brokers = Targets.ofTopic(call, header.topic(), Optional.empty());
+        List<String> silent = new ArrayList<>();
+        MoveReport report =
+                MoveReport.collect(
+                        call,
+                        header.topic(),
+                        brokers,
+                        address -> {
+                            Optional<List<OffsetMove>> moves =
+                                    backlog.cloneOffsets(address, header);
+                            if (moves.isEmpty()) {
+                                silent.add(address);
+                            }
+                            return moves.orElse(List.of());
+                        },
+                        address -> backlog.previewClone(address, header));
+        call.answer(report, report::print);
+        for (String address : silent) {
+            call.warn(
+                    "broker "
+                            + address
+                            + " reports success without details; its running consumers of '"
+                            + header.destGroup()
+                            + "' may not follow");
+        }
+        brokers.requireAll();
+        if (report.moves().isEmpty() && silent.isEmpty()) {
+            throw new CommandFailed(
+                    "group '"
+                            + header.srcGroup()
+                            + "' has no offsets in topic '"
+                            + header.topic()
+                            + "', so nothing is copied; 'mqadmin consumerProgress -g "
+                            + header.srcGroup()
+                            + "' lists its topics");
+        }
+    }
+}

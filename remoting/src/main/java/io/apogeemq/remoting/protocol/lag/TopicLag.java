@@ -1,0 +1,59 @@
+package io.apogeemq.remoting.protocol.lag;
+
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
+import java.util.List;
+
+/**
+ * The lag of a group in one topic on one broker. Waiting retries count in the group's retry topic.
+ * Immutable.
+ *
+ * @param queues the readable ones
+ * @param isPaused whether an administrator has stopped the group's reads of this topic
+ * @param isBroadcasting whether the members keep their own offsets: then the counts refer to the
+ *     last reset or the start of the queue, and the times are unknown
+ * @param isFiltered whether the members have a filter: then the counts include messages that they
+ *     will not get
+ */
+public record TopicLag(
+        String group,
+        String topic,
+        String brokerName,
+        Lag lag,
+        List<QueueLag> queues,
+        boolean isPaused,
+        boolean isBroadcasting,
+        boolean isFiltered)
+        implements JsonBody {
+
+    public TopicLag {
+        queues = List.copyOf(queues);
+    }
+
+    public static TopicLag read(JsonObject in) {
+        return new TopicLag(
+                in.requireString("group"),
+                in.requireString("topic"),
+                in.requireString("brokerName"),
+                Lag.read(in.requireObject("lag")),
+                in.arrayOrEmpty("queues").toObjects(QueueLag::read),
+                in.booleanOr("paused", false),
+                in.booleanOr("broadcasting", false),
+                in.booleanOr("filtered", false));
+    }
+
+    @Override
+    public void write(JsonOut out) {
+        out.beginObject()
+                .member("group", group)
+                .member("topic", topic)
+                .member("brokerName", brokerName)
+                .member("lag", lag)
+                .objects("queues", queues)
+                .member("paused", isPaused)
+                .member("broadcasting", isBroadcasting)
+                .member("filtered", isFiltered)
+                .endObject();
+    }
+}
