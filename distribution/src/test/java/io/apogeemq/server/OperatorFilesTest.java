@@ -156,6 +156,35 @@ class OperatorFilesTest {
     }
 
     @Test
+    void warnsOfBackslashesThatChangeAPath() throws IOException {
+        for (String path : List.of("C:\\data\\mq", "/data/mq\\\nflushDiskType=SYNC_FLUSH")) {
+            String warning = print(Server.BROKER, "storePathRootDir=" + path).err;
+
+            assertTrue(warning.contains("my.conf:1") && warning.contains("backslash"), warning);
+        }
+        assertEquals("", print(Server.BROKER, "storePathRootDir=C\\:\\\\data\\\\mq").err);
+    }
+
+    @Test
+    void takesNoSentenceOfAnXmlCommentForASetting() throws IOException {
+        String comment =
+                """
+                <!--
+                  See http://example.org/broker
+
+                  brokerRole decides how messages are copied, and
+                  storePathRootDir where they are.
+                -->
+                """;
+
+        Run run = print(Server.BROKER, comment + "\nbrokerName broker a");
+
+        assertPrinted("brokerName=broker a", run);
+        assertFalse(run.out.toString().contains("where they are"), run::toString);
+        assertFalse(run.err.contains("'brokerRole' (" + home + "/my.conf:4) is unknown"), run.err);
+    }
+
+    @Test
     void readsUtf16AndRefusesWhatIsNoText() throws IOException {
         assertPrinted(
                 "brokerName=a",

@@ -27,9 +27,9 @@ public final class ConfigResolver {
     private static final Pattern ODD_PATH = Pattern.compile("^~|[$#;\\p{Cc}]");
 
     /** A value as it was meant, and as it was written; see {@link TypedLine}. */
-    private record Given(String key, String value, String literal, String source, boolean isProse) {
+    private record Given(String key, String value, String literal, String source, boolean isProse, boolean hasLoneBackslash) {
         Given(String key, String literal, String source) {
-            this(key, TypedLine.meant(literal), literal, source, false);
+            this(key, TypedLine.meant(literal), literal, source, false, false);
         }
     }
 
@@ -54,7 +54,7 @@ public final class ConfigResolver {
                             entry.value(),
                             line.literal(),
                             file.name() + ":" + entry.line(),
-                            line.isProse()));
+                            line.isProse(), line.hasLoneBackslash()));
         }
         return this;
     }
@@ -168,7 +168,7 @@ public final class ConfigResolver {
         for (Map.Entry<String, String> change : changes.entrySet()) {
             Given given =
                     new Given(
-                            change.getKey(), change.getValue(), change.getValue(), "update", false);
+                            change.getKey(), change.getValue(), change.getValue(), "update", false, false);
             if (schema.key(given.key).isPresent()) {
                 accept(given, changed, notices);
             } else if (problems.size() < MAX_PROBLEMS) {
@@ -226,7 +226,10 @@ public final class ConfigResolver {
         if (isPath && meant.isEmpty()) { // often a variable that a template did not fill in
             notices.doubt(() -> problem(given, "is empty; the default is used"));
         }
-        if (isPath && ODD_PATH.matcher(meant).find()) {
+        if (isPath && given.hasLoneBackslash) {
+            String advice = "a backslash escapes what follows it, so write '/' or two of them";
+            notices.doubt(() -> problem(given, "is read as '" + meant + "'; " + advice));
+        } else if (isPath && ODD_PATH.matcher(meant).find()) {
             notices.doubt(() -> problem(given, "is taken literally: '" + meant + "'"));
         }
         return meant;
@@ -268,7 +271,7 @@ public final class ConfigResolver {
     }
 
     private String ignoredText(Given given) {
-        return "is unknown and ignored" + suggestion(given).orElse("");
+        return (given.isProse ? "is taken for text and ignored" : "is unknown and ignored") + suggestion(given).orElse("");
     }
 
     private static ConfigProblem problem(Given given, String text) {
