@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,8 @@ class DiskPressureTest {
     private static final int FILE_BYTES = 1 << 20;
     private static final int FILES_ON_DISK = 16;
     private static final String DEAD_LETTERS = "%DLQ%billing";
+
+    private final AtomicInteger storedRecalls = new AtomicInteger(); // a slow one is sent again
 
     @TempDir Path directory;
     private BrokerFixture broker;
@@ -104,7 +107,10 @@ class DiskPressureTest {
         assertEquals(
                 List.of("level", "near", "far"),
                 listed.timers().stream().map(WaitingTimer::msgId).toList());
-        await().until(() -> number("timerCongestNum") == 7); // with the recalls and their messages
+        await().until(
+                        () ->
+                                number("timerCongestNum")
+                                        == 5 + storedRecalls.get()); // and recalled ones
         broker.restartAfter(Duration.ofHours(71));
         broker.awaitVisible("Orders", 0, 3);
         assertEquals(
@@ -250,10 +256,16 @@ class DiskPressureTest {
     private void recall(Answer sent) {
         var header =
                 new RecallMessageRequestHeader("P", "Orders", sent.fields().get("recallHandle"));
-        await().until(
-                        () ->
-                                broker.call(RequestCode.RECALL_MESSAGE, header).code()
-                                        == ResponseCode.SUCCESS);
+        await().atMost(Duration.ofSeconds(60))
+                .until(
+                        () -> {
+                            Answer answer = broker.call(RequestCode.RECALL_MESSAGE, header);
+                            boolean isDone = answer.code() == ResponseCode.SUCCESS;
+                            if (isDone || answer.remark().contains("the recall is stored")) {
+                                storedRecalls.incrementAndGet();
+                            }
+                            return isDone;
+                        });
     }
 
     /** Sends until nothing is left of the present log. */

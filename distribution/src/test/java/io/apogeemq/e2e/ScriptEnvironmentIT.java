@@ -20,6 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ScriptEnvironmentIT {
     private static final Path FOLDER = Install.folderFor(ScriptEnvironmentIT.class);
 
+    private static final String WITHOUT_DATA_OF_ROCKETMQ = "-Duser.home=.";
+
     private static Install install;
     private static int runs;
 
@@ -88,7 +90,11 @@ class ScriptEnvironmentIT {
         Path state = FOLDER.resolve("state of " + program);
         try (OsProcess server =
                 start(
-                        Map.of("APOGEE_STATE_DIR", state.toString()),
+                        Map.of(
+                                "APOGEE_STATE_DIR",
+                                state.toString(),
+                                "JAVA_OPT_EXT",
+                                WITHOUT_DATA_OF_ROCKETMQ),
                         "mq" + program + " " + arguments)) {
             server.awaitLine(line -> line.contains(" boot success. "), "that it has started");
             assertEquals(List.of(), server.err());

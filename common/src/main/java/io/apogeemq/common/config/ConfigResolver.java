@@ -27,7 +27,13 @@ public final class ConfigResolver {
     private static final Pattern ODD_PATH = Pattern.compile("^~|[$#;\\p{Cc}]");
 
     /** A value as it was meant, and as it was written; see {@link TypedLine}. */
-    private record Given(String key, String value, String literal, String source, boolean isProse, boolean hasLoneBackslash) {
+    private record Given(
+            String key,
+            String value,
+            String literal,
+            String source,
+            boolean isProse,
+            boolean hasLoneBackslash) {
         Given(String key, String literal, String source) {
             this(key, TypedLine.meant(literal), literal, source, false, false);
         }
@@ -54,7 +60,8 @@ public final class ConfigResolver {
                             entry.value(),
                             line.literal(),
                             file.name() + ":" + entry.line(),
-                            line.isProse(), line.hasLoneBackslash()));
+                            line.isProse(),
+                            line.hasLoneBackslash()));
         }
         return this;
     }
@@ -168,7 +175,12 @@ public final class ConfigResolver {
         for (Map.Entry<String, String> change : changes.entrySet()) {
             Given given =
                     new Given(
-                            change.getKey(), change.getValue(), change.getValue(), "update", false, false);
+                            change.getKey(),
+                            change.getValue(),
+                            change.getValue(),
+                            "update",
+                            false,
+                            false);
             if (schema.key(given.key).isPresent()) {
                 accept(given, changed, notices);
             } else if (problems.size() < MAX_PROBLEMS) {
@@ -271,7 +283,8 @@ public final class ConfigResolver {
     }
 
     private String ignoredText(Given given) {
-        return (given.isProse ? "is taken for text and ignored" : "is unknown and ignored") + suggestion(given).orElse("");
+        return (given.isProse ? "is taken for text and ignored" : "is unknown and ignored")
+                + suggestion(given).orElse("");
     }
 
     private static ConfigProblem problem(Given given, String text) {

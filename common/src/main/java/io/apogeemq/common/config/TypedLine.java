@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
  * @param isProse whether this is text of an XML comment, or of a comment that an editor has wrapped
  * @param hasLoneBackslash whether a backslash swallows a letter or the end of a line
  */
-record TypedLine(ConfigFile.Entry entry, String literal, boolean isProse, boolean hasLoneBackslash) {
+record TypedLine(
+        ConfigFile.Entry entry, String literal, boolean isProse, boolean hasLoneBackslash) {
     private static final Pattern SPACE = Pattern.compile("\\p{Z}");
 
     /** But for joiners inside a word of a script that needs them. */
@@ -47,7 +48,9 @@ record TypedLine(ConfigFile.Entry entry, String literal, boolean isProse, boolea
             int index = entry.line() - 1;
             boolean followsComment =
                     index > 0 && (lastProse == index - 1 || isComment(lines.get(index - 1)));
-            boolean isProse = (followsComment || inXmlComment.get(index)) && WORDS.matcher(plain.get(index).strip()).matches();
+            boolean isProse =
+                    (followsComment || inXmlComment.get(index))
+                            && WORDS.matcher(plain.get(index).strip()).matches();
             lastProse = isProse ? index : lastProse;
             String value = unquoted(entry.value());
             typed.add(

@@ -120,8 +120,12 @@ class AgedStoreTest {
         assertDeadLettersCanBeSentAgain();
         group.admin("storeVerify", "-b", group.member("b").address());
 
+        long before = group.messages(group.member("b"), "Orders", 2);
         group.setTime(System.currentTimeMillis() + Duration.ofHours(2).toMillis());
         restartWithoutDerivedFiles("b");
+        sent.addAll(List.of("late-first", "late-second")); // due after the recalled ones
+        await().atMost(PATIENCE)
+                .until(() -> group.messages(group.member("b"), "Orders", 2) >= before + 2);
         assertEachIsStoredOnce("AfterRebuild");
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertAreFound(all.get(0), all.get(all.size() - 1)));
@@ -253,9 +257,10 @@ class AgedStoreTest {
             Message recalled =
                     Message.builder("Orders")
                             .body("recalled")
-                            .deliverAfter(Duration.ofSeconds(3))
+                            .deliverAfter(Duration.ofHours(1))
                             .build();
             producer.recall("Orders", producer.send(recalled).recallHandle().orElseThrow());
+            producer.send(named("late-" + round).deliverAfter(Duration.ofMinutes(61)).build());
             producer.send(
                     Stream.of("-a", "-b", "-c")
                             .map(it -> expected("batch-" + round + it).build())
@@ -281,6 +286,10 @@ class AgedStoreTest {
 
     private Message.Builder expected(String name) {
         sent.add(name);
+        return named(name);
+    }
+
+    private static Message.Builder named(String name) {
         return Message.builder("Orders").tags("tag").keys(name).body(name);
     }
 
