@@ -65,6 +65,15 @@ public final class MessageCopier {
         }
     }
 
+    /**
+     * Stages a copy for exactly its queue, with a mark in place of its source, which may be in another log.
+     *
+     * @param receipt filled in
+     */
+    public void stageMarked(Copy copy, long mark, AppendReceipt receipt) {
+        store.stage(request(copy, copy.queueId(), mark), receipt);
+    }
+
     /** Whether a record waits for a topic that was deleted since, even if it exists again. */
     public boolean isOrphan(SourceRecord source) {
         return !TopicName.isSendable(source.topic())
@@ -97,17 +106,21 @@ public final class MessageCopier {
     }
 
     private AppendRequest request(Copy copy) {
+        return request(copy, queueOf(copy), SourceOffset.encode(copy.source().physicalOffset()));
+    }
+
+    private AppendRequest request(Copy copy, int queueId, long sourceField) {
         SourceRecord source = copy.source();
         return new AppendRequest(
                 copy.topic(),
-                queueOf(copy),
+                queueId,
                 source.flag(),
                 copy.sysFlag(),
                 source.bornTimestamp(),
                 source.bornHost(),
                 storeHost,
                 copy.reconsumeTimes(),
-                SourceOffset.encode(source.physicalOffset()),
+                sourceField,
                 source.body(),
                 source.bodyCrc(),
                 copy.properties(),

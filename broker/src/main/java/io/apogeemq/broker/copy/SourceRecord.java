@@ -48,6 +48,11 @@ public final class SourceRecord {
         return new SourceRecord(slice.buffer(), 0);
     }
 
+    /** The verified record at a position of a buffer. */
+    public static SourceRecord at(ByteBuffer records, int position) {
+        return new SourceRecord(records, position);
+    }
+
     /** All records of a slice, in order. */
     public static List<SourceRecord> allOf(MappedSlice slice) {
         ByteBuffer log = slice.buffer();
@@ -140,6 +145,10 @@ public final class SourceRecord {
     /** The body as it is stored, perhaps compressed. */
     public ByteBuffer body() {
         return log.slice(bodyStart(), bodyBytes);
+    }
+
+    public int bodyBytes() {
+        return bodyBytes;
     }
 
     int bodyCrc() {

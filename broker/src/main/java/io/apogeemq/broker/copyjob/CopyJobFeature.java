@@ -1,19 +1,41 @@
 package io.apogeemq.broker.copyjob;
 
+import io.apogeemq.broker.send.AckPolicy;
+import java.util.concurrent.atomic.AtomicInteger;
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.copyrun.CopyEngine;
+import io.apogeemq.broker.redrive.DeadLetterSelection;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.copyrun.JobTable;
+import java.util.List;
+import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.store.MessageStore;
 import io.apogeemq.broker.offset.OffsetFeature;
+import java.util.Optional;
 import io.apogeemq.broker.pull.PullFeature;
 import io.apogeemq.broker.redrive.RedriveFeature;
-import io.apogeemq.broker.send.AckPolicy;
+import io.apogeemq.broker.redrive.RedriveTargets;
+import io.apogeemq.broker.copyrun.SourceQueues;
 import io.apogeemq.broker.state.StateFeature;
-import io.apogeemq.broker.topic.TopicFeature;
-import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.function.Supplier;
+import io.apogeemq.broker.topic.TopicFeature;
 
-/** Copies ranges of queues. */
+import static io.apogeemq.broker.feature.Roles.MASTER;
+import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.remoting.code.RequestCode.COPY_JOB;
+import static io.apogeemq.remoting.code.RequestCode.DIVERT_BACKLOG;
+import static io.apogeemq.remoting.code.RequestCode.HOLD_FOR_COPY;
+import static io.apogeemq.remoting.code.RequestCode.READ_FOR_COPY;
+
+/** Copies ranges of queues: to redrive dead letters, divert a backlog or move a topic. */
 public final class CopyJobFeature {
+    private final JobTable jobs;
+    private final HoldTable holds;
+
+    /** @param acks of a master */
     public CopyJobFeature(
             FeatureHost host,
             StateFeature state,
@@ -24,6 +46,95 @@ public final class CopyJobFeature {
             PullFeature pulls,
             Supplier<AckPolicy> acks,
             Optional<CopyJobFeature> before) {
-        new RedriveFeature(host, topics, delays, acks);
+        if (before.isPresent()) {
+            jobs = before.get().jobs;
+            holds = before.get().holds;
+        } else {
+            jobs = state.journal().open(new JobTable());
+            holds = state.journal().open(new HoldTable());
+            topics.configs().addDependent(jobs);
+            topics.configs().addDependent(holds);
+        }
+        MessageStore store = host.store();
+        String brokerName = host.identity().brokerName();
+        store.retention()
+                .holds()
+                .add(
+                        "copy jobs",
+                        () ->
+                                Math.min(
+                                        jobs.oldestNeeded(store, brokerName),
+                                        holds.oldestNeeded(store)),
+                        () -> {});
+
+        var targets = new RedriveTargets(topics.configs(), topics.system());
+        Optional<CopyEngine> engine =
+                host.onMaster(() -> engine(host, state, topics, delays, targets));
+        new RedriveFeature(host, engine, targets, acks);
+
+        var rules = new CopyRules(brokerName, topics.system());
+        var source =
+                new SourceProcessor(
+                        new SourceQueues(store, topics.configs()), holds, rules, state, store);
+        var processor =
+                engine.map(it -> new CopyJobProcessor(it, holds, rules, state.confirmations()));
+        var divert =
+                engine.map(
+                        it ->
+                                new DivertProcessor(
+                                        it,
+                                        rules,
+                                        store,
+                                        state,
+                                        topics.configs(),
+                                        groups,
+                                        offsets,
+                                        pulls.longPolls()::wakeGroup));
+        host.serve(COPY_JOB, processor.map(host::ifConfirmed), ADMIN, MASTER);
+        host.serve(DIVERT_BACKLOG, divert.map(host::ifConfirmed), ADMIN, MASTER);
+        host.serve(READ_FOR_COPY, host.ifConfirmed(source::read), ADMIN, MASTER);
+        host.serve(HOLD_FOR_COPY, host.ifConfirmed(source::hold), ADMIN, MASTER);
+    }
+
+    private CopyEngine engine(
+            FeatureHost host,
+            StateFeature state,
+            TopicFeature topics,
+            DelayFeature delays,
+            RedriveTargets targets) {
+        LiveConfig live = host.live();
+        var maxBodyBytes = new AtomicInteger(maxBodyBytes(live));
+        live.onChange(() -> maxBodyBytes.set(maxBodyBytes(live)));
+        var parts =
+                new CopyEngine.Parts(
+                        host.identity().brokerName(),
+                        host.store(),
+                        delays.deliveries().copier(),
+                        topics.configs(),
+                        state.journal(),
+                        state.confirmations(),
+                        maxBodyBytes::get,
+                        () -> nameServers(live),
+                        host.client(),
+                        host.clock());
+        var engine =
+                new CopyEngine(
+                        jobs,
+                        parts,
+                        order -> new DeadLetterSelection(order, host.store(), targets),
+                        host.machine());
+        host.onStart(engine::start);
+        host.onStop("copy jobs", engine);
+        return engine;
+    }
+
+    private static int maxBodyBytes(LiveConfig live) {
+        return (int) live.values().bytes(BrokerConfigKeys.MAX_MESSAGE_SIZE);
+    }
+
+    private static List<String> nameServers(LiveConfig live) {
+        return Stream.of(BrokerConfigKeys.EMBEDDED_NAMESRV_ADDR, BrokerConfigKeys.NAMESRV_ADDR)
+                .flatMap(key -> live.values().addresses(key).stream())
+                .toList();
     }
 }

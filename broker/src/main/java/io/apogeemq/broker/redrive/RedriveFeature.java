@@ -1,36 +1,37 @@
 package io.apogeemq.broker.redrive;
 
+import io.apogeemq.broker.send.AckPolicy;
+import io.apogeemq.broker.copyrun.CopyEngine;
+import java.time.Duration;
+import io.apogeemq.broker.feature.FeatureHost;
+import java.util.Optional;
+import java.util.function.Supplier;
+
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.remoting.code.RequestCode.REDRIVE_DEAD_LETTERS;
 
-import io.apogeemq.broker.delay.DelayFeature;
-import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.send.AckPolicy;
-import io.apogeemq.broker.topic.TopicFeature;
-import java.util.function.Supplier;
-
 /** Sends dead letters again. */
 public final class RedriveFeature {
-    /** @param acks of a master */
+    /**
+     * @param engine of a master
+     * @param acks the same
+     */
     public RedriveFeature(
-            FeatureHost host, TopicFeature topics, DelayFeature delays, Supplier<AckPolicy> acks) {
-        var processor = host.onMaster(() -> build(host, topics, delays, acks.get()));
+            FeatureHost host,
+            Optional<CopyEngine> engine,
+            RedriveTargets targets,
+            Supplier<AckPolicy> acks) {
+        var processor = engine.map(it -> build(host, it, targets, acks.get()));
         host.serve(REDRIVE_DEAD_LETTERS, processor.map(it -> it::redrive), ADMIN, MASTER);
     }
 
     private static RedriveProcessor build(
-            FeatureHost host, TopicFeature topics, DelayFeature delays, AckPolicy acks) {
-        var redrives =
-                new Redrives(
-                        host.store(),
-                        delays.deliveries().copier(),
-                        new RedriveTargets(topics.configs(), topics.system()),
-                        host.identity().storeHost(),
-                        host.scheduler(),
-                        host.admin());
-        host.onStart(redrives::start);
-        host.onStop("redrives", redrives::close);
+            FeatureHost host, CopyEngine engine, RedriveTargets targets, AckPolicy acks) {
+        var redrives = new Redrives(engine, host.store(), targets, host.identity().storeHost());
+        if (redrives.hasInherited()) {
+            host.every(Duration.ofSeconds(1), "redrive", redrives::adoptInherited, host.admin());
+        }
         return new RedriveProcessor(redrives, host.store(), acks.withinClientPatience());
     }
 }

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The topic rmq_sys_REDRIVE: a record for the start and the end of each redrive, and for its
- * progress if it takes long. The last record of a redrive counts.
+ * The topic rmq_sys_REDRIVE, where releases without copy jobs recorded their redrives. The last
+ * record of a redrive counts.
  *
  * <p>Threads: safe for any thread.
  */

@@ -49,7 +49,6 @@ public final class RedriveTargets {
 
     /** A queue of the topic, the next one for the next number. */
     int queue(String topic, long number) {
-        int queues = topics.find(topic).map(TopicConfig::writeQueueNums).orElse(1);
-        return (int) (number % Math.max(1, queues));
+        return (int) (number % Math.max(1, topics.queuesInUse(topic)));
     }
 }

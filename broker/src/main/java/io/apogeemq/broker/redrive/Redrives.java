@@ -1,116 +1,87 @@
 package io.apogeemq.broker.redrive;
 
-import io.apogeemq.broker.copy.CopiedSources;
-import io.apogeemq.broker.copy.MessageCopier;
+import java.util.concurrent.ConcurrentSkipListMap;
+import io.apogeemq.broker.copyrun.CopyEngine;
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
+import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
 import io.apogeemq.common.group.GroupName;
-import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.store.append.HostAddress;
+import io.apogeemq.broker.copyrun.Job;
+import io.apogeemq.broker.copyrun.JobProgress;
+import io.apogeemq.broker.copyrun.JobSpec;
+import java.util.List;
+import java.util.Map;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.remoting.protocol.copyjob.QueueProgress;
 import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
 import io.apogeemq.remoting.protocol.redrive.RedriveStatus;
 import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.store.MessageStore;
-import io.apogeemq.store.append.AppendReceipt;
-import io.apogeemq.store.append.HostAddress;
-import java.util.List;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.apogeemq.remoting.code.ResponseCode;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
- * The running redrives, at most one for each group, and the latest that have ended.
+ * Redrives as copy jobs: at most one runs for each group. Those that an earlier release has recorded are listed too, and
+ * become jobs if they had not ended.
  *
- * <p>Threads: safe for any. A redrive does its work in short turns on an executor.
+ * <p>Threads: not for io threads.
  */
-public final class Redrives implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(Redrives.class);
-    private static final int MAX_RUNNING = 16;
+public final class Redrives {
+    /** Begins the names of their jobs. */
+    public static final String JOB_PREFIX = "redrive:";
+
     private static final int MAX_LISTED = 100;
 
-    /** Limits how much of the log must be read after a crash. */
-    private static final long MOST_UNCOUNTED_BYTES = 64 << 20;
-
-    private static final long RETRY_MILLIS = 10_000;
-    private static final long BUSY_MILLIS = 10;
-
+    private final CopyEngine engine;
     private final MessageStore store;
-    private final MessageCopier copier;
     private final RedriveTargets targets;
-    private final RedriveJournal journal;
-    private final ScheduledExecutorService scheduler;
-    private final Executor executor;
-    private final long mostUncountedBytes;
-    private final ConcurrentSkipListMap<Long, RedriveRun> redrives = new ConcurrentSkipListMap<>();
-    private final AtomicBoolean isInTurn = new AtomicBoolean();
-    private volatile boolean isClosed;
+    private final RedriveJournal oldJournal;
+    private final Map<Long, RedriveStatus> inherited = new ConcurrentSkipListMap<>();
 
-    /**
-     * Reads what is recorded. Call before the store accepts messages.
-     *
-     * @param host this broker
-     * @param executor may wait for the disk, as dead letters are old
-     */
+    /** @param host this broker */
     public Redrives(
-            MessageStore store,
-            MessageCopier copier,
-            RedriveTargets targets,
-            HostAddress host,
-            ScheduledExecutorService scheduler,
-            Executor executor) {
-        this(store, copier, targets, host, scheduler, executor, MOST_UNCOUNTED_BYTES);
-    }
-
-    Redrives(
-            MessageStore store,
-            MessageCopier copier,
-            RedriveTargets targets,
-            HostAddress host,
-            ScheduledExecutorService scheduler,
-            Executor executor,
-            long mostUncountedBytes) {
+            CopyEngine engine, MessageStore store, RedriveTargets targets, HostAddress host) {
+        this.engine = engine;
         this.store = store;
-        this.copier = copier;
         this.targets = targets;
-        this.journal = new RedriveJournal(store, host);
-        this.scheduler = scheduler;
-        this.executor = executor;
-        this.mostUncountedBytes = mostUncountedBytes;
-        for (RedriveStatus last : journal.read()) {
-            add(last, last.copiesFrom());
-        }
-    }
-
-    /** Continues what the last stop interrupted. */
-    public void start() {
-        for (RedriveRun run : redrives.values()) {
-            RedriveStatus last = run.status();
-            if (last.isRunning()) {
-                log.info("continuing a redrive id={} group={}", last.id(), last.order().group());
-                runAfter(0, run);
+        this.oldJournal = new RedriveJournal(store, host);
+        List<RedriveStatus> recorded = List.copyOf(oldJournal.read());
+        for (int i = 0; i < recorded.size(); i++) {
+            if (recorded.get(i).isRunning() || i >= recorded.size() - MAX_LISTED) {
+                inherited.put(recorded.get(i).id(), recorded.get(i));
             }
         }
     }
 
+    /** Whether an earlier release has left a redrive running. */
+    boolean hasInherited() {
+        return inherited.values().stream().anyMatch(RedriveStatus::isRunning);
+    }
+
     /**
-     * @param copiesFrom physical offset from which on an earlier process has sent something
+     * Turns such redrives into jobs; call until there are none. Once a job has ended, so does the old record, which would
+     * otherwise start it again when the job is forgotten.
      */
-    private void add(RedriveStatus status, long copiesFrom) {
-        String deadLetters = GroupName.deadLetterTopic(status.order().group());
-        CopiedSources earlier =
-                new CopiedSources(
-                        store, copiesFrom, copy -> RedriveRun.isRedriven(copy, deadLetters, store));
-        redrives.put(
-                status.id(),
-                new RedriveRun(
-                        status, store, copier, targets, journal, earlier, mostUncountedBytes));
-        redrives.values().stream()
-                .map(RedriveRun::status)
-                .filter(old -> !old.isRunning())
-                .limit(Math.max(0, redrives.size() - MAX_LISTED))
-                .forEach(old -> redrives.remove(old.id()));
+    void adoptInherited() {
+        for (RedriveStatus old : inherited.values()) {
+            if (old.isRunning()) {
+                adopt(old);
+                engine.find(jobName(old))
+                        .filter(Job::hasEnded)
+                        .map(Redrives::status)
+                        .filter(ended -> oldJournal.append(ended).isStored())
+                        .ifPresent(ended -> inherited.put(old.id(), ended));
+            }
+        }
+    }
+
+    private void adopt(RedriveStatus old) {
+        engine.change(
+                () ->
+                        engine.find(jobName(old)).isPresent()
+                                ? List.of()
+                                : engine.starting(copyOrder(old), old));
     }
 
     /**
@@ -129,10 +100,21 @@ public final class Redrives implements AutoCloseable {
         if (!problem.isEmpty()) {
             throw new RequestRefused(ResponseCode.INVALID_PARAMETER, problem);
         }
-        requireRoom(order.group());
+        for (RedriveStatus other : of(order.group())) {
+            if (other.isRunning()) {
+                throw new RequestRefused(
+                        ResponseCode.SYSTEM_BUSY,
+                        "redrive "
+                                + other.id()
+                                + " of group '"
+                                + order.group()
+                                + "' is running: wait for its end or stop it");
+            }
+        }
+        SortedMap<Long, RedriveStatus> all = all();
         RedriveStatus first =
                 new RedriveStatus(
-                        redrives.isEmpty() ? 1 : redrives.lastKey() + 1,
+                        all.isEmpty() ? 1 : all.lastKey() + 1,
                         order,
                         requestedBy,
                         store.now(),
@@ -144,98 +126,68 @@ public final class Redrives implements AutoCloseable {
                         0,
                         0,
                         "");
-        if (!order.dryRun()) {
-            AppendReceipt receipt = journal.append(first);
-            if (!receipt.isStored()) {
-                throw new RequestRefused(
-                        ResponseCode.SYSTEM_ERROR,
-                        "the redrive can't be recorded now: " + receipt.detail());
-            }
-        }
-        add(first, Long.MAX_VALUE);
-        runAfter(0, redrives.get(first.id()));
+        engine.change(() -> engine.starting(copyOrder(first), first));
         return first;
-    }
-
-    private void requireRoom(String group) {
-        int running = 0;
-        for (RedriveRun run : redrives.values()) {
-            RedriveStatus other = run.status();
-            if (other.isRunning()) {
-                running++;
-                if (other.order().group().equals(group)) {
-                    throw new RequestRefused(
-                            ResponseCode.SYSTEM_BUSY,
-                            "redrive "
-                                    + other.id()
-                                    + " of group '"
-                                    + group
-                                    + "' is running: wait for its end or stop it");
-                }
-            }
-        }
-        if (running >= MAX_RUNNING) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
-                    running + " redrives are running on this broker: wait for the end of one");
-        }
     }
 
     /** The latest redrives of a group, oldest first. */
     List<RedriveStatus> of(String group) {
-        return redrives.values().stream()
-                .map(RedriveRun::status)
+        return all().values().stream()
                 .filter(status -> status.order().group().equals(group))
                 .toList();
     }
 
     /** Ends the running redrive of a group soon, if there is one. */
     void stop(String group) {
-        for (RedriveRun run : redrives.values()) {
-            if (run.status().order().group().equals(group)) {
-                run.stop();
+        for (RedriveStatus status : of(group)) {
+            if (status.isRunning()) {
+                adopt(status);
+                engine.tell(jobName(status), JobSpec.Wish.STOP);
             }
         }
     }
 
-    private void runAfter(long millis, RedriveRun run) {
-        scheduler.schedule(() -> hand(run), millis, TimeUnit.MILLISECONDS);
+    private SortedMap<Long, RedriveStatus> all() {
+        SortedMap<Long, RedriveStatus> all = new TreeMap<>(inherited);
+        engine.jobs().stream()
+                .filter(Job::isRedrive)
+                .map(Redrives::status)
+                .forEach(status -> all.put(status.id(), status));
+        return all;
     }
 
-    /** One turn at a time, so that the other threads of the executor are free. */
-    private void hand(RedriveRun run) {
-        if (!isInTurn.compareAndSet(false, true)) {
-            runAfter(BUSY_MILLIS, run);
-            return;
-        }
-        try {
-            executor.execute(() -> turn(run));
-        } catch (RejectedExecutionException busy) {
-            isInTurn.set(false);
-            runAfter(BUSY_MILLIS, run);
-        }
+    private static String jobName(RedriveStatus status) {
+        return JOB_PREFIX + status.id() + ":" + status.beganMillis();
     }
 
-    private void turn(RedriveRun run) {
-        long wait = RETRY_MILLIS;
-        try {
-            wait = run.turn();
-            store.failingTasks().succeeded("redrive");
-        } catch (RuntimeException e) { // the boundary of a redrive: it is not given up
-            store.failingTasks().failed("redrive", e);
-            log.warn("will retry redrive id={}", run.status().id(), e);
-        } finally {
-            isInTurn.set(false);
-            if (run.status().isRunning() && !isClosed) {
-                runAfter(wait, run);
-            }
-        }
+    private CopyOrder copyOrder(RedriveStatus from) {
+        RedriveOrder order = from.order();
+        return new CopyOrder(
+                jobName(from),
+                engine.brokerName(),
+                GroupName.deadLetterTopic(order.group()),
+                order.target(),
+                true,
+                List.of(new CopyRange(0, from.nextOffset(), from.endOffset())),
+                order.dryRun() ? CopyOrder.UNLIMITED : order.messagesPerSecond());
     }
 
-    /** Waits for what is being sent. The next start continues. */
-    @Override
-    public void close() {
-        isClosed = true;
-        redrives.values().forEach(RedriveRun::close);
+    private static RedriveStatus status(Job job) {
+        RedriveStatus first = job.spec().redrive().orElseThrow();
+        JobProgress progress = job.progress();
+        QueueProgress queue = progress.queues().get(0);
+        return new RedriveStatus(
+                first.id(),
+                first.order(),
+                first.requestedBy(),
+                first.beganMillis(),
+                progress.endedMillis(),
+                progress.state() == CopyStatus.State.COMPLETE,
+                queue.nextOffset(),
+                first.endOffset(),
+                progress.copiesFrom(),
+                queue.copied(),
+                progress.skipped(),
+                progress.problem());
     }
 }

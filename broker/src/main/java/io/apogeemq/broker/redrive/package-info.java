@@ -1,7 +1,7 @@
 /**
- * Sends dead letters again when an administrator asks for it. A redrive appends copies to the target
- * topic and is recorded in a topic of the broker, so after a crash it goes on where it was.
+ * Sends dead letters again when an administrator asks for it. A redrive is a copy job ({@code broker.copyrun}) that selects dead
+ * letters, and skips what it can't send.
  *
- * <p>Door: {@link io.apogeemq.broker.redrive.RedriveFeature}. Everything runs on the admin executor.
+ * <p>Door: {@link io.apogeemq.broker.redrive.RedriveFeature}. Requests run on the admin executor.
  */
 package io.apogeemq.broker.redrive;

@@ -3,13 +3,8 @@ package io.apogeemq.broker.redrive;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.broker.BrokerConfig;
-import io.apogeemq.broker.BrokerFixture;
-import io.apogeemq.broker.copy.MessageCopier;
+import io.apogeemq.broker.copyrun.EngineFixture;
 import io.apogeemq.broker.copy.SourceRecord;
-import io.apogeemq.broker.state.JournalFixture;
-import io.apogeemq.broker.topic.SystemTopics;
-import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
@@ -33,14 +28,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,9 +43,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RedrivePowerCutTest {
     private static final int SEEDS = 10;
     private static final int POWER_CUTS = 4;
-    private static final int STEPS = 60;
+    private static final int STEPS = 200;
     private static final int DEAD_LETTERS = 60;
-    private static final int BYTES_PER_RECORD = 1000; // of the progress
     private static final HostAddress HOST = HostAddress.of(new byte[4], 1);
 
     @ParameterizedTest
@@ -79,7 +68,6 @@ class RedrivePowerCutTest {
         private ManualLoops loops;
         private MessageStore store;
         private Redrives redrives;
-        private Deque<Runnable> turns;
 
         Scenario(long seed, FlushMode mode) throws IOException {
             random = new SplittableRandom(seed);
@@ -99,25 +87,11 @@ class RedrivePowerCutTest {
         private void start() {
             loops = new ManualLoops(clock);
             store = MessageStore.open(config, ArrivalListener.NONE, clock, disk, loops).start();
-            TopicConfigs topics =
-                    TopicConfigs.open(
-                            JournalFixture.leading(store, Path.of("/config"), clock), clock);
+            var jobs = new EngineFixture(store, clock, loops);
             for (String topic : List.of("T", "%DLQ%G", "%DLQ%H")) {
-                topics.createIfAbsent(TopicConfig.of(topic, 1, 1, 6));
+                jobs.topics().createIfAbsent(TopicConfig.of(topic, 1, 1, 6));
             }
-            BrokerConfig broker = BrokerFixture.config(Path.of("unused"));
-            turns = new ArrayDeque<>();
-            redrives =
-                    new Redrives(
-                            store,
-                            new MessageCopier(store, HOST, topic -> 8),
-                            new RedriveTargets(
-                                    topics, new SystemTopics(broker.identity(), broker.topics())),
-                            HOST,
-                            new Scheduled(turns),
-                            Runnable::run,
-                            BYTES_PER_RECORD);
-            redrives.start();
+            redrives = new Redrives(jobs.engine(), store, jobs.targets(), HOST);
         }
 
         /** Returns the queue offsets of the dead letters that have a copy, sorted. */
@@ -135,11 +109,12 @@ class RedrivePowerCutTest {
                 start();
             }
             while (latest("G").isRunning()) {
-                turns.remove().run();
-                settle();
+                loops.takeTurns(random);
+                clock.advanceMillis(20);
             }
             assertTrue(latest("G").complete());
             assertEquals(DEAD_LETTERS, latest("G").sent());
+            settle();
             List<Long> copied = copied();
             disk.giveBack();
             return copied;
@@ -178,14 +153,9 @@ class RedrivePowerCutTest {
             int steps = random.nextInt(STEPS);
             for (int i = 0; i < steps; i++) {
                 switch (random.nextInt(5)) {
-                    case 0 -> loops.takeTurns(random);
-                    case 1 -> clock.advanceMillis(random.nextInt(20));
+                    case 0, 1 -> clock.advanceMillis(random.nextInt(100));
                     case 2 -> redriveAnotherGroup();
-                    default -> {
-                        if (!turns.isEmpty()) {
-                            turns.remove().run();
-                        }
-                    }
+                    default -> loops.takeTurns(random);
                 }
             }
         }
@@ -230,22 +200,6 @@ class RedrivePowerCutTest {
             }
             copied.sort(null);
             return copied;
-        }
-    }
-
-    /** Keeps tasks for the test instead of running them. */
-    private static final class Scheduled extends ScheduledThreadPoolExecutor {
-        private final Deque<Runnable> tasks;
-
-        Scheduled(Deque<Runnable> tasks) {
-            super(0);
-            this.tasks = tasks;
-        }
-
-        @Override
-        public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-            tasks.add(task);
-            return null;
         }
     }
 }

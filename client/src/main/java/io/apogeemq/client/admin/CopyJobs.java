@@ -1,5 +1,9 @@
 package io.apogeemq.client.admin;
 
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.protocol.copyjob.CopyHold;
+import io.apogeemq.remoting.protocol.copyjob.DivertOrder;
+
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
@@ -29,27 +33,27 @@ public final class CopyJobs {
     public CopyStatus start(String masterAddress, CopyOrder order) {
         var header = new CopyJobRequestHeader(CopyJobRequestHeader.START, order.name());
         var request = RemotingCommand.request(RequestCode.COPY_JOB, header, order.toJson());
-        return ask(masterAddress, order.name(), request).get(0);
+        return ask(masterAddress, order.name(), request).jobs().get(0);
     }
 
     /** Empty if the broker has no such job. */
     public Optional<CopyStatus> status(String masterAddress, String name) {
-        return act(masterAddress, CopyJobRequestHeader.STATUS, name).stream().findFirst();
+        return act(masterAddress, CopyJobRequestHeader.STATUS, name).jobs().stream().findFirst();
     }
 
     /** All jobs of a broker, by name. */
     public List<CopyStatus> list(String masterAddress) {
-        return act(masterAddress, CopyJobRequestHeader.STATUS, "");
+        return act(masterAddress, CopyJobRequestHeader.STATUS, "").jobs();
     }
 
     /** Makes a job that follows its source complete, once it has copied at least all that the source has now. */
     public Optional<CopyStatus> finish(String masterAddress, String name) {
-        return act(masterAddress, CopyJobRequestHeader.FINISH, name).stream().findFirst();
+        return act(masterAddress, CopyJobRequestHeader.FINISH, name).jobs().stream().findFirst();
     }
 
     /** Ends a job soon, and releases the log of its source. The copies stay. */
     public Optional<CopyStatus> stop(String masterAddress, String name) {
-        return act(masterAddress, CopyJobRequestHeader.STOP, name).stream().findFirst();
+        return act(masterAddress, CopyJobRequestHeader.STOP, name).jobs().stream().findFirst();
     }
 
     /** Frees the name of a job that has ended. Refused for any other; does nothing if there is no such job. */
@@ -57,13 +61,33 @@ public final class CopyJobs {
         act(masterAddress, CopyJobRequestHeader.FORGET, name);
     }
 
-    private List<CopyStatus> act(String address, String action, String name) {
+    /** What a broker keeps for the jobs of other brokers. */
+    public List<CopyHold> holds(String sourceAddress) {
+        return act(sourceAddress, CopyJobRequestHeader.STATUS, "").holds();
+    }
+
+    /** Ends the hold of a job that could not do so itself. A job that still runs holds its source again. */
+    public void release(String sourceAddress, String name) {
+        act(sourceAddress, CopyJobRequestHeader.RELEASE, name);
+    }
+
+    /** Hands the backlog of a group on one broker to a job, or continues that job as {@link #start} does. */
+    public CopyStatus divert(String masterAddress, DivertOrder order) {
+        var request =
+                RemotingCommand.request(
+                        RequestCode.DIVERT_BACKLOG, CommandHeader.EMPTY, order.toJson());
+        String what =
+                "the divert of group '" + order.group() + "' from topic '" + order.topic() + "'";
+        return CopyJobList.fromJson(calls.ask(what, masterAddress, request).body()).jobs().get(0);
+    }
+
+    private CopyJobList act(String address, String action, String name) {
         var header = new CopyJobRequestHeader(action, name);
         return ask(address, name, RemotingCommand.request(RequestCode.COPY_JOB, header));
     }
 
-    private List<CopyStatus> ask(String address, String name, RemotingCommand request) {
+    private CopyJobList ask(String address, String name, RemotingCommand request) {
         String what = name.isEmpty() ? "the list of copy jobs" : "copy job '" + name + "'";
-        return CopyJobList.fromJson(calls.ask(what, address, request).body()).jobs();
+        return CopyJobList.fromJson(calls.ask(what, address, request).body());
     }
 }

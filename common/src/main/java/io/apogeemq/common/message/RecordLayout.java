@@ -25,7 +25,8 @@ import java.nio.charset.StandardCharsets;
  *      56+b  s      storeHost
  *    56+b+s  int32  reconsumeTimes
  *    60+b+s  int64  preparedTransactionOffset: of a copy, the physical offset of its source (-1: offset 0);
- *                   of a message in a client batch, a negative number that says where in the batch it is.
+ *                   of a message in a client batch, a negative number that says where in the batch it is;
+ *                   of a copy job's copy, a negative number that names job and source.
  *                   RocketMQ writes it for committed messages only, and ignores it
  *    68+b+s  int32  bodyLength
  *    72+b+s  n      body

@@ -21,6 +21,9 @@ public record CopyJobRequestHeader(String action, String name) implements Comman
     public static final String STOP = "stop";
     public static final String FORGET = "forget";
 
+    /** To the source of a job whose own broker is gone: keep nothing for it any more. */
+    public static final String RELEASE = "release";
+
     public CopyJobRequestHeader {
         requireNonNull(action, "action");
         requireNonNull(name, "name");

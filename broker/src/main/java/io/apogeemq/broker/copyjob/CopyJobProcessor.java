@@ -1,0 +1,88 @@
+package io.apogeemq.broker.copyjob;
+
+import io.apogeemq.broker.state.Confirmations;
+import io.apogeemq.broker.copyrun.CopyEngine;
+import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
+import io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader;
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.broker.copyrun.Job;
+import io.apogeemq.broker.copyrun.JobSpec;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestProcessor;
+import io.apogeemq.remoting.code.ResponseCode;
+import java.util.stream.Stream;
+
+import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.FINISH;
+import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.FORGET;
+import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.RELEASE;
+import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.START;
+import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.STATUS;
+import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.STOP;
+
+/**
+ * COPY_JOB (30060): starts, ends and reports copy jobs. Redrives have a request of their own, and are not listed.
+ *
+ * <p>Threads: the admin executor.
+ */
+final class CopyJobProcessor implements RequestProcessor {
+    private final CopyEngine engine;
+    private final HoldTable holds;
+    private final CopyRules rules;
+    private final Confirmations confirmations;
+
+    CopyJobProcessor(
+            CopyEngine engine, HoldTable holds, CopyRules rules, Confirmations confirmations) {
+        this.engine = engine;
+        this.holds = holds;
+        this.rules = rules;
+        this.confirmations = confirmations;
+    }
+
+    @Override
+    public void process(RemotingCommand request, Reply reply) {
+        var header = CopyJobRequestHeader.read(request.fields());
+        String name = header.name();
+        switch (header.action()) {
+            case STATUS -> {
+                reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, list(name)));
+                return;
+            }
+            case START -> name = start(CopyOrder.fromJson(request.bodyBytes()));
+            case FINISH -> engine.tell(name, JobSpec.Wish.FINISH);
+            case STOP -> engine.tell(name, JobSpec.Wish.STOP);
+            case FORGET -> engine.forget(name);
+            case RELEASE -> release(name);
+            default ->
+                    throw CopyRules.invalid(
+                            "the action must be start, status, finish, stop, forget or release");
+        }
+        Confirmations.answer(confirmations.confirm(), reply, list(name));
+    }
+
+    private String start(CopyOrder order) {
+        rules.check(order);
+        confirmations.requireReplicas();
+        engine.change(() -> engine.starting(order));
+        return order.name();
+    }
+
+    private void release(String name) {
+        engine.change(
+                () ->
+                        holds.all().stream()
+                                .filter(hold -> hold.job().equals(name))
+                                .map(HoldTable::removal)
+                                .toList());
+    }
+
+    private byte[] list(String name) {
+        Stream<Job> jobs = name.isEmpty() ? engine.jobs().stream() : engine.find(name).stream();
+        return new CopyJobList(
+                        jobs.filter(job -> !job.isRedrive()).map(Job::status).toList(),
+                        holds.all().stream()
+                                .filter(hold -> name.isEmpty() || hold.job().equals(name))
+                                .toList())
+                .toJson();
+    }
+}

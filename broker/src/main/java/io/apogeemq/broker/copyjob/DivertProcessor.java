@@ -1,0 +1,262 @@
+package io.apogeemq.broker.copyjob;
+
+import java.util.ArrayList;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import io.apogeemq.broker.state.Confirmations;
+import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.copyrun.CopyEngine;
+import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
+import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
+import io.apogeemq.remoting.protocol.copyjob.DivertOrder;
+import io.apogeemq.store.read.EntryFilter;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.broker.offset.GroupReset;
+import java.io.IOException;
+import io.apogeemq.broker.copyrun.Job;
+import io.apogeemq.broker.copyrun.JobProgress;
+import java.util.List;
+import java.util.Map;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.broker.offset.OffsetFeature;
+import java.util.Optional;
+import io.apogeemq.store.read.ReadRequest;
+import io.apogeemq.store.read.ReadResult;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestProcessor;
+import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.broker.state.StateEntry;
+import io.apogeemq.broker.state.StateFeature;
+import io.apogeemq.store.StoreState;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.broker.topic.TopicConfigs;
+import java.io.UncheckedIOException;
+
+import static io.apogeemq.broker.copyjob.CopyRules.invalid;
+
+/**
+ * DIVERT_BACKLOG (30063): one record of the journal starts a job for what a group has not consumed, and moves the group behind
+ * it. So no crash can leave messages to neither or to both. A repeated request continues that job.
+ *
+ * <p>Threads: the admin executor.
+ */
+final class DivertProcessor implements RequestProcessor {
+    private static final int SAMPLED_MESSAGES = 32;
+
+    private final CopyEngine engine;
+    private final CopyRules rules;
+    private final MessageStore store;
+    private final StateFeature state;
+    private final TopicConfigs topics;
+    private final GroupFeature groups;
+    private final OffsetFeature offsets;
+    private final BiConsumer<String, String> wakePulls;
+
+    /** @param wakePulls ends the waiting pulls of a group in a topic */
+    DivertProcessor(
+            CopyEngine engine,
+            CopyRules rules,
+            MessageStore store,
+            StateFeature state,
+            TopicConfigs topics,
+            GroupFeature groups,
+            OffsetFeature offsets,
+            BiConsumer<String, String> wakePulls) {
+        this.engine = engine;
+        this.rules = rules;
+        this.store = store;
+        this.state = state;
+        this.topics = topics;
+        this.groups = groups;
+        this.offsets = offsets;
+        this.wakePulls = wakePulls;
+    }
+
+    @Override
+    public void process(RemotingCommand request, Reply reply) {
+        DivertOrder order = DivertOrder.fromJson(request.bodyBytes());
+        state.confirmations().requireReplicas();
+        Optional<Job> existing = engine.find(order.jobName());
+        CopyOrder planned =
+                existing.isPresent()
+                        ? existing.get().spec().order().withRate(order.messagesPerSecond())
+                        : backlog(order);
+        rules.check(planned);
+        if (existing.isEmpty()) {
+            check(order, planned);
+        }
+        if (order.dryRun()) {
+            CopyStatus status = existing.map(Job::status).orElseGet(() -> unstarted(planned));
+            reply.send(
+                    RemotingCommand.response(
+                            ResponseCode.SUCCESS,
+                            null,
+                            null,
+                            new CopyJobList(List.of(status)).toJson()));
+            return;
+        }
+        start(order, planned);
+        var started =
+                new CopyJobList(engine.find(order.jobName()).stream().map(Job::status).toList());
+        Confirmations.answer(state.confirmations().confirm(), reply, started.toJson());
+    }
+
+    /** From the group's offset to the end of each queue. Of a queue without an offset, nothing counts as consumed. */
+    private CopyOrder backlog(DivertOrder order) {
+        String topic = order.topic();
+        rules.checkTopic(topic);
+        List<CopyRange> ranges = new ArrayList<>();
+        for (int queueId = 0, queues = require(topic).readQueueNums();
+                queueId < queues;
+                queueId++) {
+            long end = store.maxOffset(topic, queueId);
+            long committed = offsets.committed().committed(order.group(), topic, queueId);
+            ranges.add(
+                    new CopyRange(
+                            queueId,
+                            Math.min(end, Math.max(committed, store.minOffset(topic, queueId))),
+                            end));
+        }
+        return new CopyOrder(
+                order.jobName(),
+                engine.brokerName(),
+                topic,
+                order.targetTopic(),
+                true,
+                ranges,
+                order.messagesPerSecond());
+    }
+
+    private TopicConfig require(String topic) {
+        return topics.find(topic)
+                .orElseThrow(
+                        () ->
+                                new RequestRefused(
+                                        ResponseCode.TOPIC_NOT_EXIST,
+                                        "topic '" + topic + "' does not exist on this broker"));
+    }
+
+    private void check(DivertOrder order, CopyOrder planned) {
+        for (String name : List.of(order.group(), order.targetGroup())) {
+            Optional<String> problem = GroupName.problem(name);
+            if (problem.isPresent()) {
+                throw invalid(problem.get());
+            }
+        }
+        if (GroupName.ofRetryOrDeadLetterTopic(order.targetTopic()).isPresent()) {
+            throw invalid(
+                    "topic '" + order.targetTopic() + "' belongs to a group: name a new topic");
+        }
+        String group = order.group();
+        if (groups.consumers().find(group).isBroadcasting()) {
+            throw invalid(
+                    "group '"
+                            + group
+                            + "' broadcasts: each consumer has a backlog of its own, which brokers don't know");
+        }
+        engine.requireRoom(false);
+        if (store.state() instanceof StoreState.NotWritable closed) {
+            throw new RequestRefused(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "this broker takes no copies: " + closed.detail());
+        }
+        if (order.force()) {
+            return;
+        }
+        SubscriptionGroupConfig config = groups.configs().findOrNull(group);
+        if (groups.locks().isLocked(group, order.topic())
+                || (config != null && config.consumeMessageOrderly())) {
+            throw invalid(
+                    "group '"
+                            + group
+                            + "' consumes in order, which a divert does not keep: use --force to accept that");
+        }
+        requireSpace(planned);
+    }
+
+    private void requireSpace(CopyOrder planned) {
+        long needed =
+                planned.ranges().stream()
+                        .mapToLong(range -> estimatedBytes(planned.sourceTopic(), range))
+                        .sum();
+        long usable;
+        try {
+            usable = store.retention().logDisk().usableBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException("the free space of the log's disk can't be read", e);
+        }
+        if (needed > usable) {
+            throw invalid(
+                    "the copies need about "
+                            + (needed >> 20)
+                            + " MiB, but the disk has "
+                            + (usable >> 20)
+                            + " MiB free: add space, or use --force if old files are about to expire");
+        }
+    }
+
+    private long estimatedBytes(String topic, CopyRange range) {
+        var sample =
+                new ReadRequest(
+                        topic,
+                        range.queueId(),
+                        range.fromOffset(),
+                        SAMPLED_MESSAGES,
+                        1 << 20,
+                        EntryFilter.ALL);
+        if (store.read(sample) instanceof ReadResult.Found found) {
+            try (found) {
+                return (range.endOffset() - range.fromOffset())
+                        * (found.bytes() / found.messages());
+            }
+        }
+        return 0;
+    }
+
+    private static CopyStatus unstarted(CopyOrder planned) {
+        return new CopyStatus(
+                planned,
+                CopyStatus.State.RUNNING,
+                0,
+                0,
+                JobProgress.initial(planned, 0).queues(),
+                "");
+    }
+
+    private void start(DivertOrder order, CopyOrder planned) {
+        Map<Integer, Long> ends =
+                planned.ranges().stream()
+                        .collect(Collectors.toMap(CopyRange::queueId, CopyRange::endOffset));
+        GroupReset reset = offsets.reset(order.group(), order.topic(), ends);
+        engine.change(
+                () -> {
+                    List<StateEntry> entries = new ArrayList<>(engine.starting(planned));
+                    if (engine.find(planned.name()).isEmpty()) {
+                        placeTargetGroup(order);
+                        entries.addAll(reset.entries());
+                    }
+                    return entries;
+                });
+        reset.redirectConsumers(wakePulls);
+    }
+
+    /** A new consumer starts at the end of a queue unless its group has an offset. That offset precedes the job in the log. */
+    private void placeTargetGroup(DivertOrder order) {
+        ConsumerOffsets committed = offsets.committed();
+        String target = order.targetTopic();
+        for (int queueId = 0; queueId < topics.queuesInUse(target); queueId++) {
+            if (committed.committed(order.targetGroup(), target, queueId)
+                    == ConsumerOffsets.NO_OFFSET) {
+                committed.commit(
+                        order.targetGroup(), target, queueId, store.minOffset(target, queueId));
+            }
+        }
+        state.journal().tick();
+    }
+}

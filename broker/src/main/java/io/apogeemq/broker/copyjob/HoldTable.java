@@ -1,0 +1,106 @@
+package io.apogeemq.broker.copyjob;
+
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import io.apogeemq.remoting.protocol.copyjob.CopyHold;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
+import java.util.List;
+import java.util.Map;
+import io.apogeemq.store.MessageReads;
+import java.util.Optional;
+import io.apogeemq.broker.copyrun.SourceQueues;
+import io.apogeemq.broker.state.StateEntry;
+import io.apogeemq.broker.state.StateTable;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.broker.topic.TopicDependent;
+
+/**
+ * What this broker keeps for copy jobs that run on other brokers. A hold ends when it is released, or with its topic.
+ *
+ * <p>Threads: changed under the lock of the journal; any thread reads.
+ */
+final class HoldTable implements StateTable, TopicDependent {
+    private static final String NAME = "copyHolds";
+
+    private volatile Map<String, CopyHold> holds = new ConcurrentSkipListMap<>();
+
+    Optional<CopyHold> find(CopyHold like) {
+        return Optional.ofNullable(holds.get(key(like)));
+    }
+
+    List<CopyHold> all() {
+        return List.copyOf(holds.values());
+    }
+
+    /** Physical offset of the oldest message that is held; 2^63-1 if there is none. */
+    long oldestNeeded(MessageReads store) {
+        return all().stream()
+                .mapToLong(hold -> SourceQueues.oldestOf(store, hold.topic(), hold.ranges()))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    static StateEntry entry(CopyHold hold) {
+        return hold.ranges().isEmpty()
+                ? removal(hold)
+                : new StateEntry(NAME, key(hold), hold.toJson());
+    }
+
+    static StateEntry removal(CopyHold hold) {
+        return StateEntry.removal(NAME, key(hold));
+    }
+
+    private static String key(CopyHold hold) {
+        return hold.job() + " " + hold.targetBroker();
+    }
+
+    @Override
+    public List<StateEntry> entriesFor(TopicConfig topic) {
+        return List.of();
+    }
+
+    @Override
+    public List<StateEntry> entriesForDeleted(String topic) {
+        return all().stream()
+                .filter(hold -> hold.topic().equals(topic))
+                .map(HoldTable::removal)
+                .toList();
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public String fileName() {
+        return "copyHolds.json";
+    }
+
+    @Override
+    public void apply(List<StateEntry> entries, long endOffset) {
+        for (StateEntry entry : entries) {
+            if (entry.isRemoval()) {
+                holds.remove(entry.key());
+            } else {
+                holds.put(entry.key(), CopyHold.fromJson(entry.value()));
+            }
+        }
+    }
+
+    @Override
+    public Consumer<JsonOut> snapshot() {
+        List<CopyHold> all = all();
+        return out -> out.objects("holds", all);
+    }
+
+    @Override
+    public void restore(JsonObject snapshot) {
+        Map<String, CopyHold> restored = new ConcurrentSkipListMap<>();
+        snapshot.arrayOrEmpty("holds")
+                .toObjects(CopyHold::read)
+                .forEach(hold -> restored.put(key(hold), hold));
+        holds = restored;
+    }
+}

@@ -1,0 +1,127 @@
+package io.apogeemq.broker.copyjob;
+
+import java.util.concurrent.CompletableFuture;
+import io.apogeemq.broker.state.Confirmations;
+import io.apogeemq.remoting.protocol.copyjob.CopyHold;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
+import java.util.List;
+import io.apogeemq.store.MessageStore;
+import java.util.Optional;
+import io.apogeemq.remoting.protocol.copyjob.QueueBounds;
+import io.apogeemq.remoting.protocol.copyjob.ReadForCopyRequestHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.broker.copyrun.SourceBatch;
+import io.apogeemq.broker.copyrun.SourceQueues;
+import io.apogeemq.broker.state.StateEntry;
+import io.apogeemq.broker.state.StateFeature;
+
+/**
+ * READ_FOR_COPY (30061) and HOLD_FOR_COPY (30062): this broker as the source of a job that runs on another one.
+ *
+ * <p>Threads: the admin executor.
+ */
+final class SourceProcessor {
+    private static final int MAX_HOLDS = 256;
+
+    private final SourceQueues queues;
+    private final HoldTable holds;
+    private final CopyRules rules;
+    private final StateFeature state;
+    private final MessageStore store;
+
+    SourceProcessor(
+            SourceQueues queues,
+            HoldTable holds,
+            CopyRules rules,
+            StateFeature state,
+            MessageStore store) {
+        this.queues = queues;
+        this.holds = holds;
+        this.rules = rules;
+        this.state = state;
+        this.store = store;
+    }
+
+    void read(RemotingCommand request, Reply reply) {
+        var wanted = ReadForCopyRequestHeader.read(request.fields());
+        rules.checkSource(wanted.brokerName(), wanted.topic());
+        CopyRules.checkPosition(wanted.queueId(), wanted.queueOffset());
+        SourceBatch batch =
+                queues.read(
+                        wanted.topic(),
+                        wanted.queueId(),
+                        wanted.queueOffset(),
+                        Math.max(1, wanted.maxMessages()));
+        flushed(
+                        wanted.topic(),
+                        List.of(new CopyRange(wanted.queueId(), 0, batch.queue().maxOffset())))
+                .whenComplete(
+                        (done, failure) ->
+                                reply.send(
+                                        failure == null
+                                                ? RemotingCommand.response(
+                                                        ResponseCode.SUCCESS,
+                                                        null,
+                                                        batch.queue(),
+                                                        batch.records())
+                                                : RemotingCommand.response(
+                                                        ResponseCode.SYSTEM_ERROR,
+                                                        "its log can't be flushed")));
+    }
+
+    void hold(RemotingCommand request, Reply reply) {
+        CopyHold hold = CopyHold.fromJson(request.bodyBytes());
+        rules.check(hold);
+        boolean mustConfirm = hold.confirmed() || holds.find(hold).isEmpty();
+        state.journal().change(() -> entries(hold));
+        QueueBounds bounds =
+                hold.ranges().isEmpty()
+                        ? new QueueBounds(List.of())
+                        : queues.bounds(hold.topic(), hold.ranges());
+        Confirmations.answer(
+                mustConfirm
+                        ? state.confirmations().confirm()
+                        : flushed(hold.topic(), bounds.queues())
+                                .thenApply(done -> Optional.empty()),
+                reply,
+                bounds.toJson());
+    }
+
+    private List<StateEntry> entries(CopyHold hold) {
+        Optional<CopyHold> old = holds.find(hold);
+        if (hold.ranges().isEmpty()) {
+            return old.stream().map(HoldTable::removal).toList();
+        }
+        queues.requireTopic(hold.topic());
+        if (old.isEmpty() && holds.all().size() >= MAX_HOLDS) {
+            throw new RequestRefused(
+                    ResponseCode.SYSTEM_BUSY, "it is the source of " + MAX_HOLDS + " jobs already");
+        }
+        boolean isSame = old.isPresent() && old.get().ranges().equals(hold.ranges());
+        return isSame && !hold.confirmed() ? List.of() : List.of(HoldTable.entry(hold));
+    }
+
+    /**
+     * Completes when these queues are on disk. A job must not hear of a message that a power cut can take: its offset would go
+     * to another one, which the job would miss.
+     */
+    private CompletableFuture<Void> flushed(String topic, List<CopyRange> ranges) {
+        long flushed = store.flushed().value();
+        boolean isFlushed =
+                ranges.stream()
+                        .filter(
+                                range ->
+                                        range.endOffset() > store.minOffset(topic, range.queueId()))
+                        .allMatch(
+                                range ->
+                                        store.physicalOffset(
+                                                        topic,
+                                                        range.queueId(),
+                                                        range.endOffset() - 1)
+                                                < flushed);
+        return isFlushed ? CompletableFuture.completedFuture(null) : store.flush();
+    }
+}

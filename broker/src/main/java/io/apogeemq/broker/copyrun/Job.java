@@ -1,0 +1,34 @@
+package io.apogeemq.broker.copyrun;
+
+import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
+
+/**
+ * A copy job at one moment.
+ *
+ * @param waitsFor what keeps it from going on just now; empty if nothing does
+ */
+public record Job(JobSpec spec, JobProgress progress, String waitsFor) {
+
+    public String name() {
+        return spec.name();
+    }
+
+    public boolean hasEnded() {
+        return progress.state().hasEnded();
+    }
+
+    public boolean isRedrive() {
+        return spec.redrive().isPresent();
+    }
+
+    /** As tools see it. */
+    public CopyStatus status() {
+        return new CopyStatus(
+                spec.order(),
+                progress.state(),
+                spec.beganMillis(),
+                progress.endedMillis(),
+                progress.queues(),
+                waitsFor.isEmpty() ? progress.problem() : waitsFor);
+    }
+}

@@ -1,0 +1,54 @@
+package io.apogeemq.remoting.protocol.copyjob;
+
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
+import java.util.List;
+import io.apogeemq.remoting.json.WireJson;
+
+/**
+ * Body of HOLD_FOR_COPY (30062): what the source must keep for a job. The answer is {@link QueueBounds}.
+ *
+ * @param job its name
+ * @param ranges replace those held for the job so far; none: releases them
+ * @param confirmed whether to answer only when the hold is confirmed, which also proves that the source is still the master
+ */
+public record CopyHold(
+        String job,
+        String targetBroker,
+        String sourceBroker,
+        String topic,
+        List<CopyRange> ranges,
+        boolean confirmed)
+        implements JsonBody {
+
+    public CopyHold {
+        ranges = List.copyOf(ranges);
+    }
+
+    public static CopyHold fromJson(byte[] body) {
+        return read(WireJson.object(body));
+    }
+
+    public static CopyHold read(JsonObject in) {
+        return new CopyHold(
+                in.requireString("job"),
+                in.requireString("targetBroker"),
+                in.requireString("sourceBroker"),
+                in.requireString("topic"),
+                in.arrayOrEmpty("ranges").toObjects(CopyRange::read),
+                in.booleanOr("confirmed", false));
+    }
+
+    @Override
+    public void write(JsonOut out) {
+        out.beginObject()
+                .member("confirmed", confirmed)
+                .member("job", job)
+                .objects("ranges", ranges)
+                .member("sourceBroker", sourceBroker)
+                .member("targetBroker", targetBroker)
+                .member("topic", topic)
+                .endObject();
+    }
+}

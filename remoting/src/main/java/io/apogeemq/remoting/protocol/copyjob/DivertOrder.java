@@ -1,0 +1,74 @@
+package io.apogeemq.remoting.protocol.copyjob;
+
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireJson;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Body of DIVERT_BACKLOG (30063): what a group has not consumed of a topic goes to another topic of the same broker. The answer
+ * is a {@link CopyJobList} with the job.
+ *
+ * @param targetGroup starts at the beginning of the target topic, unless it has offsets there
+ * @param messagesPerSecond maximum rate, or {@link CopyOrder#UNLIMITED}
+ * @param force also if the group consumes in order, or the copies may not fit on the disk
+ * @param dryRun only check, and answer with the job as it would start; the target need not exist
+ */
+public record DivertOrder(
+        String group,
+        String topic,
+        String targetGroup,
+        String targetTopic,
+        int messagesPerSecond,
+        boolean force,
+        boolean dryRun)
+        implements JsonBody {
+
+    public DivertOrder {
+        requireNonNull(group, "group");
+        requireNonNull(topic, "topic");
+        requireNonNull(targetGroup, "targetGroup");
+        requireNonNull(targetTopic, "targetTopic");
+    }
+
+    /** The name of the job on every broker. */
+    public static String jobName(String group, String topic, String targetTopic) {
+        return "divert:" + group + ":" + topic + ":" + targetTopic;
+    }
+
+    public String jobName() {
+        return jobName(group, topic, targetTopic);
+    }
+
+    public DivertOrder asDryRun() {
+        return new DivertOrder(
+                group, topic, targetGroup, targetTopic, messagesPerSecond, force, true);
+    }
+
+    public static DivertOrder fromJson(byte[] body) {
+        JsonObject in = WireJson.object(body);
+        return new DivertOrder(
+                in.requireString("group"),
+                in.requireString("topic"),
+                in.requireString("targetGroup"),
+                in.requireString("targetTopic"),
+                in.intOr("messagesPerSecond", CopyOrder.UNLIMITED),
+                in.booleanOr("force", false),
+                in.booleanOr("dryRun", false));
+    }
+
+    @Override
+    public void write(JsonOut out) {
+        out.beginObject()
+                .member("dryRun", dryRun)
+                .member("force", force)
+                .member("group", group)
+                .member("messagesPerSecond", messagesPerSecond)
+                .member("targetGroup", targetGroup)
+                .member("targetTopic", targetTopic)
+                .member("topic", topic)
+                .endObject();
+    }
+}
