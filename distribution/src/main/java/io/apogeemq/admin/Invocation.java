@@ -3,6 +3,7 @@ package io.apogeemq.admin;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.Cluster;
 import io.apogeemq.client.admin.Controllers;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.WireJson;
@@ -71,6 +72,14 @@ public final class Invocation implements AutoCloseable {
             admin = AdminClient.connect(nameServers());
         }
         return admin;
+    }
+
+    /** For commands that talk only to their {@link Targets}: with one broker, no NameServer. */
+    public Cluster brokers() {
+        if (admin == null && nameServers.isEmpty() && arguments.has("brokerAddr")) {
+            admin = AdminClient.connect(arguments.require("brokerAddr"));
+        }
+        return admin().cluster();
     }
 
     /** For commands that talk only to {@code --controllerAddress}, and so need no NameServer. */

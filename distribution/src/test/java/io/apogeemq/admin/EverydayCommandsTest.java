@@ -90,6 +90,19 @@ class EverydayCommandsTest {
                 "fileReservedTime", ConfigFile.read(home.resolve("b.conf")).entries().get(0).key());
     }
 
+    /** As the start scripts of test containers do. */
+    @Test
+    void needsNoNameServerToReachOneBroker() {
+        for (String command :
+                List.of(
+                        "updateBrokerConfig -k brokerPermission -v 6",
+                        "getBrokerConfig",
+                        "brokerStatus",
+                        "haStatus")) {
+            assertDone(CommandLineRun.of((command + " -b " + addressOf(first)).split(" ", -1)));
+        }
+    }
+
     @Test
     void saysWhichSettingWasPerhapsMeant() {
         CommandLineRun refused =

@@ -62,18 +62,17 @@ public final class StoreVerify {
 
     private static VerifyStoreStatus result(Invocation call, String address) {
         if (call.arguments().has("stop")) {
-            return call.admin().cluster().stopStoreVerify(address);
+            return call.brokers().stopStoreVerify(address);
         }
         if (call.arguments().has("status")) {
-            return call.admin().cluster().storeVerifyStatus(address);
+            return call.brokers().storeVerifyStatus(address);
         }
         long run =
-                call.admin()
-                        .cluster()
+                call.brokers()
                         .startStoreVerify(address, ReadRate.bytesPerSecond(call.arguments()))
                         .run();
         return call.await(
-                () -> call.admin().cluster().storeVerifyStatus(address),
+                () -> call.brokers().storeVerifyStatus(address),
                 status -> status.run() >= run && !status.running(),
                 status -> progress(address, status));
     }
