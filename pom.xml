@@ -44,6 +44,8 @@
         <jqwik.version>1.9.3</jqwik.version>
         <archunit.version>1.5.0</archunit.version>
         <jmh.version>1.37</jmh.version>
+        <h2.version>2.3.232</h2.version>
+        <postgresql.version>42.7.13</postgresql.version>
         <rocketmq5.version>5.5.0</rocketmq5.version>
         <rocketmq4.version>4.9.8</rocketmq4.version>
         <kafka.version>4.4.0</kafka.version>
@@ -59,6 +61,9 @@
 
         <!-- So many test classes run at the same time, each in a JVM of its own. Most of them wait most of the time. -->
         <test.forks>3</test.forks>
+
+        <!-- Whether tests start a PostgreSQL server. -->
+        <test.postgres>false</test.postgres>
     </properties>
 
     <dependencyManagement>
@@ -198,6 +203,17 @@
                 <groupId>org.openjdk.jmh</groupId>
                 <artifactId>jmh-generator-annprocess</artifactId>
                 <version>${jmh.version}</version>
+            </dependency>
+            <!-- Real databases for the tests of the JDBC id store; neither is shipped. -->
+            <dependency>
+                <groupId>com.h2database</groupId>
+                <artifactId>h2</artifactId>
+                <version>${h2.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.postgresql</groupId>
+                <artifactId>postgresql</artifactId>
+                <version>${postgresql.version}</version>
             </dependency>
         </dependencies>
     </dependencyManagement>
@@ -417,6 +433,8 @@
                 <crash.timerStepsWithDamage>4000000</crash.timerStepsWithDamage>
                 <crash.delayCuts>5000</crash.delayCuts>
                 <crash.clusters>10000</crash.clusters>
+                <!-- Needs the server: distribution/bin/check-tools installs it. -->
+                <test.postgres>true</test.postgres>
                 <test.jvm.args>-Xmx512m -XX:+UseSerialGC</test.jvm.args>
             </properties>
             <build>
@@ -432,6 +450,7 @@
                                 <crash.timerStepsWithDamage>${crash.timerStepsWithDamage}</crash.timerStepsWithDamage>
                                 <crash.delayCuts>${crash.delayCuts}</crash.delayCuts>
                                 <crash.clusters>${crash.clusters}</crash.clusters>
+                                <test.postgres>${test.postgres}</test.postgres>
                             </systemPropertyVariables>
                         </configuration>
                     </plugin>

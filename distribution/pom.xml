@@ -134,6 +134,16 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>com.h2database</groupId>
+            <artifactId>h2</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.postgresql</groupId>
+            <artifactId>postgresql</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>ch.qos.logback</groupId>
             <artifactId>logback-classic</artifactId>
         </dependency>
@@ -185,6 +195,7 @@
                                 <soak.minutes>${soak.minutes}</soak.minutes>
                                 <soak.rate>${soak.rate}</soak.rate>
                                 <soak.seed>${soak.seed}</soak.seed>
+                                <test.postgres>${test.postgres}</test.postgres>
                                 <apogeemq.archive>${project.build.directory}/apogeemq-${project.version}.tar.gz</apogeemq.archive>
                                 <peer.rocketmq5.dir>${project.basedir}/src/test/peers/rocketmq5/target</peer.rocketmq5.dir>
                                 <peer.rocketmq4.dir>${project.basedir}/src/test/peers/rocketmq4/target</peer.rocketmq4.dir>
