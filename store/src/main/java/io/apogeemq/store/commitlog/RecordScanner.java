@@ -210,6 +210,11 @@ public final class RecordScanner {
         return SourceOffset.decode(preparedTransactionOffset);
     }
 
+    /** The field as it is stored: a source, a place in a batch, or the mark of a copy job. */
+    public long preparedTransactionOffset() {
+        return preparedTransactionOffset;
+    }
+
     /** Bytes of the same client batch before the record; 0 if it came alone, or from a peer. */
     public int batchBytesBefore() {
         return BatchPlace.bytesBefore(preparedTransactionOffset);
