@@ -17,6 +17,7 @@ import io.apogeemq.store.dispatch.LogReplay;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.flush.FlushBacklog;
+import io.apogeemq.store.query.AppendedRecords;
 import io.apogeemq.store.query.KeyQuery;
 import io.apogeemq.store.query.QueryResult;
 import io.apogeemq.store.read.ReadRequest;
@@ -281,6 +282,11 @@ public final class MessageStore
     @Override
     public Optional<MappedSlice> record(long physicalOffset) {
         return parts.reader.record(physicalOffset);
+    }
+
+    /** Finds records that need not be confirmed yet; confined to one thread. */
+    public AppendedRecords appendedRecords() {
+        return parts.appendedRecords();
     }
 
     /** Reads the log record by record, also its damaged parts; confined to one thread. */

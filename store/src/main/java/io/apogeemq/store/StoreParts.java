@@ -15,6 +15,7 @@ import io.apogeemq.store.file.Misplaced;
 import io.apogeemq.store.file.PageCacheId;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
+import io.apogeemq.store.query.AppendedRecords;
 import io.apogeemq.store.query.MessageQuery;
 import io.apogeemq.store.read.ColdRead;
 import io.apogeemq.store.read.MessageReader;
@@ -271,6 +272,10 @@ final class StoreParts {
 
     private long newestStoreTimestamp() {
         return Math.max(pipeline.dispatchThread.lastStoreTimestamp(), newestAtOpen);
+    }
+
+    AppendedRecords appendedRecords() {
+        return new AppendedRecords(commitLog, opened.checkpoint()::checksumsFrom);
     }
 
     private void grown() {

@@ -9,18 +9,22 @@ import static io.apogeemq.remoting.code.RequestCode.SEND_REPLY_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.SEND_REPLY_MESSAGE_V2;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.dedup.Deduplicator;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.flow.FlowFeature;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.group.RetryRules;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongToIntFunction;
 import java.util.function.Supplier;
 
 /** Accepts messages, on a master. */
 public final class SendFeature {
+    private static final Duration DEDUP_WARNING_INTERVAL = Duration.ofMinutes(1);
+
     private final FeatureHost host;
     private final Supplier<SendConfig> config;
     private final GroupFeature groups;
@@ -70,10 +74,28 @@ public final class SendFeature {
                         needs.transactions,
                         needs.timers,
                         needs.acks,
+                        newDeduplicator(topics, stats, needs),
                         host.admin(),
                         host.clock());
         host.live().onChange(() -> sends.change(config.get()));
         return sends;
+    }
+
+    private Deduplicator newDeduplicator(TopicFeature topics, StatsFeature stats, Needs needs) {
+        var deduplicator =
+                new Deduplicator(
+                        host.store(),
+                        () -> topics.configs().table().topics().values(),
+                        needs.transactions::isOpenOrCommitted,
+                        Deduplicator.maxKeysFor(Runtime.getRuntime().maxMemory()),
+                        host.machine().workers("dedup", 1, Deduplicator.MAX_WAITING_REQUESTS),
+                        host.clock());
+        host.onStop("de-duplication", deduplicator);
+        host.onStart(deduplicator::start);
+        host.every(DEDUP_WARNING_INTERVAL, "de-duplication", deduplicator::warnIfFull);
+        topics.onDeleted(deduplicator::forget);
+        stats.addStatusRows(deduplicator::statusRows);
+        return deduplicator;
     }
 
     private ReplyMessageProcessor newReplies(SendProcessor sends) {

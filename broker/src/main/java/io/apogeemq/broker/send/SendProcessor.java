@@ -2,6 +2,10 @@ package io.apogeemq.broker.send;
 
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.dedup.Claim;
+import io.apogeemq.broker.dedup.Deduplicator;
+import io.apogeemq.broker.dedup.FirstCopy;
+import io.apogeemq.broker.dedup.SortedBatch;
 import io.apogeemq.broker.group.RetryRules;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.topic.AutoCreate;
@@ -15,7 +19,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.send.RecallHandle;
+import io.apogeemq.remoting.protocol.send.DedupFields;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
@@ -30,6 +34,7 @@ import io.apogeemq.store.append.HostAddress;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.ZoneId;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongToIntFunction;
@@ -37,8 +42,8 @@ import java.util.function.LongToIntFunction;
 /**
  * Stores messages: SEND_MESSAGE (10), SEND_MESSAGE_V2 (310) and SEND_BATCH_MESSAGE (320).
  *
- * <p>Threads: runs on the io thread. Only a send that creates its topic uses the admin executor,
- * since the topic table is written to disk first.
+ * <p>Threads: runs on the io thread. A send that creates its topic starts over on the admin
+ * executor, and one that may be a repeat on the thread {@code dedup}: both wait for the disk.
  *
  * <p>Messages are staged here and published once per read of a connection, before their answers are
  * sent (see {@code FeatureHost}): one write and wake-up per message would cost more than storing
@@ -52,6 +57,13 @@ public final class SendProcessor implements RequestProcessor {
     private static final long NOW = 0;
     private static final int MOST_TIMERS_IN_A_SECOND = 1_000_000;
 
+    /** The thread that handles a request. Only an io thread publishes before it sends the answers. */
+    private enum On {
+        IO,
+        ADMIN,
+        DEDUP
+    }
+
     private volatile SendConfig config; // written by: admin
     private final MessageAppends store;
     private final TopicConfigs topics;
@@ -59,12 +71,13 @@ public final class SendProcessor implements RequestProcessor {
     private final RetryRules retries;
     private final OpenTransactions transactions;
     private final LongToIntFunction timersInSecond;
-    private final String brokerName;
+    private final Deduplicator deduplicator;
     private final Executor admin;
     private final MessageChecks checks;
     private final BrokerStats stats;
     private final AckPolicy ackPolicy;
     private final SendReply replies;
+    private final RepeatReplies repeats;
     private final Clock clock;
     private final HostAddress storeHost;
     private final ThreadLocal<SendScratch> scratch;
@@ -84,6 +97,7 @@ public final class SendProcessor implements RequestProcessor {
             OpenTransactions transactions,
             LongToIntFunction timersInSecond,
             AckPolicy ackPolicy,
+            Deduplicator deduplicator,
             Executor admin,
             Clock clock) {
         InetAddress ip = identity.inetAddress();
@@ -95,12 +109,13 @@ public final class SendProcessor implements RequestProcessor {
         this.retries = retries;
         this.transactions = transactions;
         this.timersInSecond = timersInSecond;
-        this.brokerName = identity.brokerName();
+        this.deduplicator = deduplicator;
         this.admin = admin;
         this.clock = clock;
         this.checks = new MessageChecks(identity, live);
         this.ackPolicy = ackPolicy;
-        this.replies = new SendReply(config, ip.getAddress(), identity.advertisedPort());
+        this.replies = new SendReply(config, identity.brokerName(), ip.getAddress(), identity.advertisedPort());
+        this.repeats = new RepeatReplies(replies, ackPolicy);
         this.storeHost = HostAddress.of(ip.getAddress(), identity.advertisedPort());
         PropertyNames names = new PropertyNames();
         DeliveryTime deliveryTime = new DeliveryTime(clock);
@@ -119,18 +134,16 @@ public final class SendProcessor implements RequestProcessor {
                                 new SendScratch(
                                         new PropertyRewrite(
                                                 names, uniqueKeys, deliveryTime, suffix),
-                                        new BatchRewrite(names, deliveryTime, suffix)));
+                                        new BatchRewrite(names, deliveryTime, suffix),
+ deduplicator.newClaim()));
     }
 
     @Override
     public void process(RemotingCommand request, Reply reply) {
-        process(request, reply, false);
+        process(request, reply, On.IO);
     }
 
-    /**
-     * @param publishNow true unless on an io thread, which publishes before it sends the answers
-     */
-    private void process(RemotingCommand request, Reply reply, boolean publishNow) {
+    private void process(RemotingCommand request, Reply reply, On thread) {
         HeaderFields fields = request.fields();
         SendMessageRequestHeader header = SendMessageRequestHeader.read(request.code(), fields);
         String propertiesField = SendMessageRequestHeader.propertiesField(request.code());
@@ -156,9 +169,9 @@ public final class SendProcessor implements RequestProcessor {
             boolean isBatch = header.batch() || request.code() == RequestCode.SEND_BATCH_MESSAGE;
             PropertyRewrite properties = rewritten(header.topic(), fields, propertiesField);
             if (isBatch) {
-                storeBatch(header, topic, queueId, properties, request, reply, publishNow);
+                storeBatch(header, topic, queueId, properties, request, reply, thread);
             } else {
-                storeOne(header, topic, queueId, properties, request, reply, publishNow);
+                storeOne(header, topic, queueId, properties, request, reply, thread);
             }
         } catch (IllegalMessage e) {
             reply.send(replies.refused(ResponseCode.MESSAGE_ILLEGAL, e.getMessage()));
@@ -189,7 +202,7 @@ public final class SendProcessor implements RequestProcessor {
             PropertyRewrite properties,
             RemotingCommand request,
             Reply reply,
-            boolean publishNow) {
+            On thread) {
         ByteBuffer body = body(request);
         int level =
                 properties.delayLevel() > 0 && !TopicName.isDeadLetter(header.topic())
@@ -228,32 +241,60 @@ public final class SendProcessor implements RequestProcessor {
                         properties.bytes(),
                         0,
                         properties.length());
-        AppendReceipt receipt = scratch.get().receipt();
-        if (publishNow) {
-            store.append(message, receipt);
-        } else {
-            store.stage(message, receipt);
-        }
-        if (receipt.isStored()) {
-            if (isHalf) {
-                transactions.add(receipt.queueOffset());
+        Claim claim = scratch.get().claim();
+        boolean deduplicates = claim.begin(topic);
+        if (deduplicates && !claim.tryTake(message)) {
+            if (thread != On.DEDUP) {
+                compareFirst(request, reply);
+                return;
             }
-            stats.sent(isHalf ? waitsIn : header.topic(), 1, receipt.recordBytes());
-            ackPolicy.acknowledge(
-                    receipt.endOffset(),
-                    properties.waits(),
-                    reply,
-                    replies.stored(
-                            receipt.physicalOffset(),
-                            queueId,
-                            receipt.queueOffset(),
-                            properties.uniqueKey(),
-                            dueMillis == NOW
-                                    ? ""
-                                    : recallHandle(header.topic(), dueMillis, properties)));
-        } else {
-            reply.send(replies.refused(receipt.reason(), receipt.detail()));
+            Optional<FirstCopy> first = claim.takeUnlessRepeat(message);
+            if (first.isPresent()) {
+                repeats.acknowledge(header.topic(), first.get(), properties, reply);
+                return;
+            }
         }
+        AppendReceipt receipt = append(message, isHalf, claim, thread);
+        if (!receipt.isStored()) {
+            reply.send(replies.refused(receipt.reason(), receipt.detail()));
+            return;
+        }
+        stats.sent(isHalf ? waitsIn : header.topic(), 1, receipt.recordBytes());
+        String uniqueKey = properties.uniqueKey();
+        ackPolicy.acknowledge(
+                receipt.endOffset(),
+                properties.waits(),
+                reply,
+                replies.stored(
+                        receipt.physicalOffset(),
+                        queueId,
+                        receipt.queueOffset(),
+                        uniqueKey,
+                        replies.recallHandle(header.topic(), dueMillis, uniqueKey),
+                        deduplicates ? DedupFields.ALL_NEW : DedupFields.OFF));
+    }
+
+    private AppendReceipt append(AppendRequest message, boolean isHalf, Claim claim, On thread) {
+        AppendReceipt receipt = scratch.get().receipt();
+        try (claim) {
+            if (thread == On.IO) {
+                store.stage(message, receipt);
+            } else {
+                store.append(message, receipt);
+            }
+            if (receipt.isStored()) {
+                if (isHalf) { // first: a repeat that waits for the claim must find it open
+                    transactions.add(receipt.queueOffset());
+                }
+                claim.stored(receipt);
+            }
+        }
+        return receipt;
+    }
+
+    /** Rare: a message may have been sent before, and only the disk can tell. */
+    private void compareFirst(RemotingCommand request, Reply reply) {
+        deduplicator.handOver(request, reply, (kept, same) -> process(kept, same, On.DEDUP));
     }
 
     private void requireRoomForTransaction(boolean isDelayed) {
@@ -289,11 +330,6 @@ public final class SendProcessor implements RequestProcessor {
         return due;
     }
 
-    /** RocketMQ rounds the time in a handle down, so it has one millisecond more. */
-    private String recallHandle(String topic, long dueMillis, PropertyRewrite properties) {
-        return new RecallHandle(topic, brokerName, dueMillis + 1, properties.uniqueKey()).text();
-    }
-
     private void storeBatch(
             SendMessageRequestHeader header,
             TopicConfig topic,
@@ -301,13 +337,11 @@ public final class SendProcessor implements RequestProcessor {
             PropertyRewrite properties,
             RemotingCommand request,
             Reply reply,
-            boolean publishNow) {
+            On thread) {
         if (TopicName.isRetry(header.topic())) {
             throw IllegalMessage.batchToRetryTopic(header.topic());
         }
         ByteBuffer body = body(request);
-        boolean waits = properties.waits();
-        String uniqueKey = properties.sentUniqueKey();
         BatchAppendRequest batch =
                 new BatchAppendRequest(
                         header.topic(),
@@ -319,24 +353,56 @@ public final class SendProcessor implements RequestProcessor {
                         header.reconsumeTimes(),
                         body,
                         scratch.get().batches());
-        BatchOutcome outcome = publishNow ? store.appendBatch(batch) : store.stageBatch(batch);
-        if (outcome instanceof BatchOutcome.Appended appended) {
-            stats.sent(
-                    header.topic(),
-                    appended.messageCount(),
-                    appended.endOffset() - appended.physicalOffsets()[0]);
+        Claim claim = scratch.get().claim();
+        boolean deduplicates = claim.begin(topic);
+        if (deduplicates && !claim.tryTake(batch)) {
+            if (thread == On.DEDUP) {
+                storeWithoutRepeats(batch, claim, properties, reply);
+            } else {
+                compareFirst(request, reply);
+            }
+            return;
+        }
+        if (append(batch, claim, reply, thread) instanceof BatchOutcome.Appended appended) {
             ackPolicy.acknowledge(
                     appended.endOffset(),
-                    waits,
+                    properties.waits(),
                     reply,
                     replies.stored(
                             appended.physicalOffsets(),
                             queueId,
                             appended.firstQueueOffset(),
-                            uniqueKey));
-        } else if (outcome instanceof BatchOutcome.Refused refused) {
+                            properties.sentUniqueKey(),
+                            deduplicates ? DedupFields.ALL_NEW : DedupFields.OFF));
+        }
+    }
+
+    private void storeWithoutRepeats(
+            BatchAppendRequest batch, Claim claim, PropertyRewrite properties, Reply reply) {
+        SortedBatch sorted = claim.takeUnlessRepeats(batch);
+        if (!sorted.newMessages().hasRemaining()) {
+            repeats.acknowledge(sorted, batch.queueId(), Optional.empty(), properties, reply);
+        } else if (append(batch.withEncoded(sorted.newMessages()), claim, reply, On.DEDUP)
+                instanceof BatchOutcome.Appended appended) {
+            repeats.acknowledge(sorted, batch.queueId(), Optional.of(appended), properties, reply);
+        }
+    }
+
+    /** Answers the request if the batch is refused. */
+    private BatchOutcome append(BatchAppendRequest batch, Claim claim, Reply reply, On thread) {
+        BatchOutcome outcome;
+        try (claim) {
+            outcome = thread == On.IO ? store.stageBatch(batch) : store.appendBatch(batch);
+            if (outcome instanceof BatchOutcome.Appended appended) {
+                claim.stored(appended);
+                long bytes = appended.endOffset() - appended.physicalOffsets()[0];
+                stats.sent(batch.topic(), appended.messageCount(), bytes);
+            }
+        }
+        if (outcome instanceof BatchOutcome.Refused refused) {
             reply.send(replies.refused(refused.reason(), refused.detail()));
         }
+        return outcome;
     }
 
     /**
@@ -363,7 +429,7 @@ public final class SendProcessor implements RequestProcessor {
                         admin,
                         (kept, same) -> {
                             autoCreate.create(planned);
-                            process(kept, same, true);
+                            process(kept, same, On.ADMIN);
                         });
         if (!isQueued) {
             throw new RequestRefused(

@@ -2,8 +2,11 @@ package io.apogeemq.broker.send;
 
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.send.DedupFields;
+import io.apogeemq.remoting.protocol.send.RecallHandle;
 import io.apogeemq.remoting.protocol.send.SendMessageResponseHeader;
 import io.apogeemq.store.append.RefusalReason;
+import java.nio.charset.StandardCharsets;
 
 /**
  * Answers to sends. Maps the store's results to response codes.
@@ -11,11 +14,13 @@ import io.apogeemq.store.append.RefusalReason;
  * <p>Threads: immutable, safe for any thread.
  */
 final class SendReply {
+    private final String brokerName;
     private final String regionId;
     private final boolean traceOn;
     private final OffsetIds ids;
 
-    SendReply(SendConfig config, byte[] storeAddress, int storePort) {
+    SendReply(SendConfig config, String brokerName, byte[] storeAddress, int storePort) {
+        this.brokerName = brokerName;
         this.regionId = config.regionId();
         this.traceOn = config.traceOn();
         this.ids = new OffsetIds(storeAddress, storePort);
@@ -27,7 +32,8 @@ final class SendReply {
             int queueId,
             long queueOffset,
             String uniqueKey,
-            String recallHandle) {
+            String recallHandle,
+            DedupFields dedup) {
         return new StoredHeader(
                 ids.of(physicalOffset),
                 queueId,
@@ -35,12 +41,13 @@ final class SendReply {
                 uniqueKey,
                 regionId,
                 traceOn,
-                recallHandle);
+                recallHandle,
+                dedup);
     }
 
     /** The positions of the messages of a batch. */
     StoredHeader stored(
-            long[] physicalOffsets, int queueId, long firstQueueOffset, String uniqueKey) {
+            long[] physicalOffsets, int queueId, long firstQueueOffset, String uniqueKey, DedupFields dedup) {
         return new StoredHeader(
                 ids.of(physicalOffsets),
                 queueId,
@@ -48,7 +55,38 @@ final class SendReply {
                 uniqueKey,
                 regionId,
                 traceOn,
-                "");
+                "",
+                dedup);
+    }
+
+    /** The positions of messages that need not follow each other; the usual fields name the first. */
+    StoredHeader storedAt(
+            String offsetIds, DedupFields dedup, String uniqueKey, String recallHandle) {
+        DedupFields.Place first = dedup.places().get(0);
+        return new StoredHeader(
+                offsetIds.getBytes(StandardCharsets.US_ASCII),
+                first.queueId(),
+                first.queueOffset(),
+                uniqueKey,
+                regionId,
+                traceOn,
+                recallHandle,
+                dedup);
+    }
+
+    String offsetId(long physicalOffset) {
+        return new String(ids.of(physicalOffset), StandardCharsets.US_ASCII);
+    }
+
+    /**
+     * RocketMQ rounds the time in a handle down, so it has one millisecond more.
+     *
+     * @param dueMillis 0 for a message without a delivery time, whose handle is empty
+     */
+    String recallHandle(String topic, long dueMillis, String uniqueKey) {
+        return dueMillis == 0
+                ? ""
+                : new RecallHandle(topic, brokerName, dueMillis + 1, uniqueKey).text();
     }
 
     /** Nothing was stored. */

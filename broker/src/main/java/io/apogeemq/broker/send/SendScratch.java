@@ -1,5 +1,6 @@
 package io.apogeemq.broker.send;
 
+import io.apogeemq.broker.dedup.Claim;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.HostAddress;
 import java.net.InetSocketAddress;
@@ -15,13 +16,15 @@ final class SendScratch {
 
     private final PropertyRewrite properties;
     private final BatchRewrite batches;
+    private final Claim claim;
     private final AppendReceipt receipt = new AppendReceipt();
     private final InetSocketAddress[] peers = new InetSocketAddress[ADDRESSES];
     private final HostAddress[] hosts = new HostAddress[ADDRESSES];
 
-    SendScratch(PropertyRewrite properties, BatchRewrite batches) {
+    SendScratch(PropertyRewrite properties, BatchRewrite batches, Claim claim) {
         this.properties = properties;
         this.batches = batches;
+        this.claim = claim;
     }
 
     PropertyRewrite properties() {
@@ -30,6 +33,10 @@ final class SendScratch {
 
     BatchRewrite batches() {
         return batches;
+    }
+
+    Claim claim() {
+        return claim;
     }
 
     /** Receives the result of the current append. */

@@ -8,6 +8,7 @@ import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderWriter;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.WireText;
+import io.apogeemq.remoting.protocol.send.DedupFields;
 import io.apogeemq.remoting.protocol.send.SendMessageResponseHeader;
 
 /**
@@ -24,6 +25,7 @@ final class StoredHeader implements CommandHeader, AckPolicy.Answers {
     private final String regionId;
     private final boolean traceOn;
     private final String recallHandle;
+    private final DedupFields dedup;
 
     /**
      * @param messageIds digits of the {@link MessageId}; for a batch all ids, separated by commas
@@ -38,7 +40,8 @@ final class StoredHeader implements CommandHeader, AckPolicy.Answers {
             String uniqueKey,
             String regionId,
             boolean traceOn,
-            String recallHandle) {
+            String recallHandle,
+            DedupFields dedup) {
         this.messageIds = messageIds;
         this.queueId = queueId;
         this.queueOffset = queueOffset;
@@ -46,6 +49,7 @@ final class StoredHeader implements CommandHeader, AckPolicy.Answers {
         this.regionId = requireNonNull(regionId, "regionId");
         this.traceOn = traceOn;
         this.recallHandle = requireNonNull(recallHandle, "recallHandle");
+        this.dedup = requireNonNull(dedup, "dedup");
     }
 
     @Override
@@ -69,5 +73,6 @@ final class StoredHeader implements CommandHeader, AckPolicy.Answers {
         if (!recallHandle.isEmpty()) {
             out.put("recallHandle", recallHandle);
         }
+        dedup.write(out);
     }
 }

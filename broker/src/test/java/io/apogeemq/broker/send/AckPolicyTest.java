@@ -7,6 +7,7 @@ import io.apogeemq.broker.CodeReply;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.OffsetWatermark;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.send.DedupFields;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
 import java.io.IOException;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** When sends are acknowledged. */
 class AckPolicyTest {
     private static final StoredHeader STORED =
-            new StoredHeader(new byte[] {73}, 0, 0, "KEY", "R", true, "");
+            new StoredHeader(new byte[] {73}, 0, 0, "KEY", "R", true, "", DedupFields.OFF);
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final OffsetWatermark flushed = new OffsetWatermark("flushed", 0);

@@ -37,4 +37,10 @@ public record BatchAppendRequest(
         requireNonNull(encoded, "encoded");
         requireNonNull(check, "check");
     }
+
+    /** The same request for other messages. */
+    public BatchAppendRequest withEncoded(ByteBuffer messages) {
+        return new BatchAppendRequest(
+                topic, queueId, sysFlag, bornTimestamp, bornHost, storeHost, reconsumeTimes, messages, check);
+    }
 }

@@ -34,11 +34,20 @@ public final class BatchPlace {
 
     /** The bytes of its batch behind the record at this position; 0 if it is not in a batch. */
     public static int bytesBehind(ByteBuffer log, int position, int recordBytes) {
-        int sysFlag = log.getInt(position + RecordLayout.SYS_FLAG);
-        int field =
-                RecordLayout.preparedTransactionOffset(
-                        RecordLayout.bornHostBytes(sysFlag), RecordLayout.storeHostBytes(sysFlag));
+        int field = fieldAt(log, position);
         return field + Long.BYTES > recordBytes ? 0 : bytesBehind(log.getLong(position + field));
+    }
+
+    /** Whether a producer sent the valid record at this position: copies use the field otherwise. */
+    public static boolean wasSent(ByteBuffer log, int position) {
+        long field = log.getLong(position + fieldAt(log, position));
+        return field == 0 || isPlace(field);
+    }
+
+    private static int fieldAt(ByteBuffer log, int position) {
+        int sysFlag = log.getInt(position + RecordLayout.SYS_FLAG);
+        return RecordLayout.preparedTransactionOffset(
+                RecordLayout.bornHostBytes(sysFlag), RecordLayout.storeHostBytes(sysFlag));
     }
 
     private static boolean isPlace(long field) {

@@ -201,6 +201,11 @@ public final class LogAppends {
         return isWritten;
     }
 
+    /** Writes the records that other threads have staged. They still have to {@link #publish}. */
+    public void writeStaged() {
+        end.drain();
+    }
+
     /** The store time that a record would get now. */
     public long now() {
         end.lock();
