@@ -70,6 +70,8 @@ class RepeatsOnTroubledDiskTest {
 
         disk.heal();
         await().atMost(PATIENCE).until(() -> broker.send("T", 0).code() == ResponseCode.SUCCESS);
-        assertEquals("0:0,1:0", broker.call(batch("T", 1, "UNIQ_KEY=a", "UNIQ_KEY=b")).fields().get("places"));
+        assertEquals(
+                "0:0,1:0",
+                broker.call(batch("T", 1, "UNIQ_KEY=a", "UNIQ_KEY=b")).fields().get("places"));
     }
 }

@@ -143,7 +143,12 @@ final class KeyLoader {
                 ReadResult result =
                         store.read(
                                 new ReadRequest(
-                                        topic, queueId, at, count, BYTES_PER_READ, EntryFilter.ALL));
+                                        topic,
+                                        queueId,
+                                        at,
+                                        count,
+                                        BYTES_PER_READ,
+                                        EntryFilter.ALL));
                 if (result instanceof ReadResult.Found found) {
                     try (found) {
                         found.slices().forEach(slice -> take(slice, end));

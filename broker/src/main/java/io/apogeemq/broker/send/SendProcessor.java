@@ -114,7 +114,9 @@ public final class SendProcessor implements RequestProcessor {
         this.clock = clock;
         this.checks = new MessageChecks(identity, live);
         this.ackPolicy = ackPolicy;
-        this.replies = new SendReply(config, identity.brokerName(), ip.getAddress(), identity.advertisedPort());
+        this.replies =
+                new SendReply(
+                        config, identity.brokerName(), ip.getAddress(), identity.advertisedPort());
         this.repeats = new RepeatReplies(replies, ackPolicy);
         this.storeHost = HostAddress.of(ip.getAddress(), identity.advertisedPort());
         PropertyNames names = new PropertyNames();
@@ -135,7 +137,7 @@ public final class SendProcessor implements RequestProcessor {
                                         new PropertyRewrite(
                                                 names, uniqueKeys, deliveryTime, suffix),
                                         new BatchRewrite(names, deliveryTime, suffix),
- deduplicator.newClaim()));
+                                        deduplicator.newClaim()));
     }
 
     @Override

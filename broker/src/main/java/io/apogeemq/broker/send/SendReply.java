@@ -47,7 +47,11 @@ final class SendReply {
 
     /** The positions of the messages of a batch. */
     StoredHeader stored(
-            long[] physicalOffsets, int queueId, long firstQueueOffset, String uniqueKey, DedupFields dedup) {
+            long[] physicalOffsets,
+            int queueId,
+            long firstQueueOffset,
+            String uniqueKey,
+            DedupFields dedup) {
         return new StoredHeader(
                 ids.of(physicalOffsets),
                 queueId,

@@ -37,7 +37,8 @@ final class DedupStore implements AutoCloseable {
         awaitDispatched();
         var unused = new BoundedExecutor("dedup", 1, 1);
         var loaded =
-                new Deduplicator(store, () -> List.of(TOPIC), any -> true, maxKeys, unused, Clock.SYSTEM);
+                new Deduplicator(
+                        store, () -> List.of(TOPIC), any -> true, maxKeys, unused, Clock.SYSTEM);
         loaded.load();
         return loaded;
     }
@@ -54,7 +55,20 @@ final class DedupStore implements AutoCloseable {
     static AppendRequest message(int queueId, String properties, ByteBuffer body) {
         byte[] encoded = Sends.encoded(properties).getBytes(UTF_8);
         return new AppendRequest(
-                "T", queueId, 0, 0, 0, HOST, HOST, 0, 0, body, Crc31.of(body), encoded, 0, encoded.length);
+                "T",
+                queueId,
+                0,
+                0,
+                0,
+                HOST,
+                HOST,
+                0,
+                0,
+                body,
+                Crc31.of(body),
+                encoded,
+                0,
+                encoded.length);
     }
 
     @Override

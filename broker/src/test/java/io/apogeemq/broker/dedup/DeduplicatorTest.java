@@ -45,7 +45,8 @@ class DeduplicatorTest {
 
     @Test
     void theHeapSetsTheLimit() {
-        assertEquals(1 << 20, Deduplicator.maxKeysFor(240L << 20)); // -Xmx256m, less a survivor space
+        assertEquals(
+                1 << 20, Deduplicator.maxKeysFor(240L << 20)); // -Xmx256m, less a survivor space
         assertEquals(1 << 22, Deduplicator.maxKeysFor(1L << 30));
         assertEquals(1 << 24, Deduplicator.maxKeysFor(Long.MAX_VALUE));
     }
@@ -119,7 +120,9 @@ class DeduplicatorTest {
         byte[] whole = Sends.encodedBatch(new byte[3], "UNIQ_KEY=a", "UNIQ_KEY=b KEYS=k", "TAGS=t");
         BatchCursor cursor = new BatchCursor();
         for (int i = 0; i < 2000; i++) {
-            byte[] bytes = Arrays.copyOf(whole, i % 2 == 0 ? whole.length : 1 + random.nextInt(whole.length));
+            byte[] bytes =
+                    Arrays.copyOf(
+                            whole, i % 2 == 0 ? whole.length : 1 + random.nextInt(whole.length));
             bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
             ByteBuffer batch = ByteBuffer.wrap(bytes);
             int count = 0;
@@ -130,7 +133,15 @@ class DeduplicatorTest {
             BatchOutcome outcome =
                     log.store.stageBatch(
                             new BatchAppendRequest(
-                                    "T", 0, 0, 0, DedupStore.HOST, DedupStore.HOST, 0, batch, BatchCheck.NONE));
+                                    "T",
+                                    0,
+                                    0,
+                                    0,
+                                    DedupStore.HOST,
+                                    DedupStore.HOST,
+                                    0,
+                                    batch,
+                                    BatchCheck.NONE));
 
             assertEquals(
                     outcome instanceof BatchOutcome.Appended it ? it.messageCount() : -1,

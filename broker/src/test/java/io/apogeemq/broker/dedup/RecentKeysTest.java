@@ -114,7 +114,8 @@ class RecentKeysTest {
         FutureTask<Long> lookUp = new FutureTask<>(() -> keys.find(fingerprint));
         Thread thread = new Thread(lookUp);
         thread.start();
-        await().atMost(Duration.ofSeconds(30)).until(() -> thread.getState() == Thread.State.WAITING);
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> thread.getState() == Thread.State.WAITING);
         return lookUp;
     }
 }

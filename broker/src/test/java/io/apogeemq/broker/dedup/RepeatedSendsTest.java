@@ -64,7 +64,11 @@ class RepeatedSendsTest {
     @Test
     void everyKindOfMessageGetsItsFirstReceiptAlsoAfterARestart() {
         List<String> kinds =
-                List.of("UNIQ_KEY=a", "UNIQ_KEY=b DELAY=18", "UNIQ_KEY=c" + TIMED, "UNIQ_KEY=d" + HALF);
+                List.of(
+                        "UNIQ_KEY=a",
+                        "UNIQ_KEY=b DELAY=18",
+                        "UNIQ_KEY=c" + TIMED,
+                        "UNIQ_KEY=d" + HALF);
         List<Map<String, String>> first = kinds.stream().map(it -> send(BY_ID, 1, it)).toList();
         assertTrue(first.get(2).containsKey("recallHandle"));
 
@@ -153,19 +157,30 @@ class RepeatedSendsTest {
 
         Answer mixed =
                 broker.call(
-                        batch(BY_ID, 0, "UNIQ_KEY=c", "UNIQ_KEY=d", "UNIQ_KEY=a", "UNIQ_KEY=e", "UNIQ_KEY=d"));
+                        batch(
+                                BY_ID,
+                                0,
+                                "UNIQ_KEY=c",
+                                "UNIQ_KEY=d",
+                                "UNIQ_KEY=a",
+                                "UNIQ_KEY=e",
+                                "UNIQ_KEY=d"));
 
         assertEquals("1:2,0:0,1:0,0:1,0:0", positions(mixed));
-        assertEquals(List.of(1L, 2L), List.of(mixed.number("queueId"), mixed.number("queueOffset")));
+        assertEquals(
+                List.of(1L, 2L), List.of(mixed.number("queueId"), mixed.number("queueOffset")));
         List<String> ids = offsetIds(mixed);
-        assertEquals(List.of(offsetIds(bc).get(1), a, ids.get(1)), List.of(ids.get(0), ids.get(2), ids.get(4)));
+        assertEquals(
+                List.of(offsetIds(bc).get(1), a, ids.get(1)),
+                List.of(ids.get(0), ids.get(2), ids.get(4)));
         broker.awaitVisible(BY_ID, 0, 2);
         assertEquals(
                 List.of("d " + ids.get(1), "e " + ids.get(3)),
                 broker.pull(BY_ID, 0, 0).messages().stream()
                         .map(it -> it.msgId() + " " + it.offsetMsgId())
                         .toList());
-        assertEquals(receipt(bc), receipt(broker.call(batch(BY_ID, 0, "UNIQ_KEY=b", "UNIQ_KEY=c"))));
+        assertEquals(
+                receipt(bc), receipt(broker.call(batch(BY_ID, 0, "UNIQ_KEY=b", "UNIQ_KEY=c"))));
         assertEquals(ids.get(3), send(BY_ID, 1, "UNIQ_KEY=e").get("msgId"));
     }
 
@@ -189,11 +204,16 @@ class RepeatedSendsTest {
         List<CompletableFuture<Answer>> pairs = new ArrayList<>();
         try (RemotingClient other =
                 new RemotingClient(
-                        ClientConfig.DEFAULT, broker.loops(), ProcessorTable.NONE, ConnectionListener.NONE)) {
+                        ClientConfig.DEFAULT,
+                        broker.loops(),
+                        ProcessorTable.NONE,
+                        ConnectionListener.NONE)) {
             BrokerFixture.get(broker.callAsync(other, single(BY_KEY, 0, "KEYS=loads")));
             for (int i = 0; i < rounds; i++) {
                 singles.add(broker.callAsync(single(BY_ID, 0, "UNIQ_KEY=" + i)));
-                pairs.add(broker.callAsync(other, batch(BY_ID, 0, "UNIQ_KEY=" + i, "UNIQ_KEY=" + (i + 1))));
+                pairs.add(
+                        broker.callAsync(
+                                other, batch(BY_ID, 0, "UNIQ_KEY=" + i, "UNIQ_KEY=" + (i + 1))));
             }
 
             for (int i = 0; i < rounds; i++) {
@@ -244,7 +264,9 @@ class RepeatedSendsTest {
         Map<String, String> timed = send(BY_ID, 0, "UNIQ_KEY=b" + TIMED);
         Map<String, String> delayed = send(BY_ID, 0, "UNIQ_KEY=c DELAY=18");
 
-        receipt(broker.call(RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicRequestHeader(BY_ID)));
+        receipt(
+                broker.call(
+                        RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicRequestHeader(BY_ID)));
         receipt(setTopic(broker, BY_ID, "+dedup.window=10m"));
 
         assertNotEquals(plain, send(BY_ID, 0, "UNIQ_KEY=a"));
@@ -274,7 +296,11 @@ class RepeatedSendsTest {
 
     @Test
     void transactionsWithOneKeyShareNoHalfMessage() {
-        assertAllStored(BY_KEY, "UNIQ_KEY=a KEYS=k" + HALF, "UNIQ_KEY=b KEYS=k" + HALF, "UNIQ_KEY=a KEYS=k");
+        assertAllStored(
+                BY_KEY,
+                "UNIQ_KEY=a KEYS=k" + HALF,
+                "UNIQ_KEY=b KEYS=k" + HALF,
+                "UNIQ_KEY=a KEYS=k");
     }
 
     @Test
@@ -329,7 +355,9 @@ class RepeatedSendsTest {
     }
 
     private static String[] messages(String prefix, int count) {
-        return IntStream.range(0, count).mapToObj(i -> "UNIQ_KEY=" + prefix + i).toArray(String[]::new);
+        return IntStream.range(0, count)
+                .mapToObj(i -> "UNIQ_KEY=" + prefix + i)
+                .toArray(String[]::new);
     }
 
     private static List<String> offsetIds(Answer answer) {
@@ -340,7 +368,11 @@ class RepeatedSendsTest {
     private static String positions(Answer answer) {
         List<String> contiguous =
                 IntStream.range(0, offsetIds(answer).size())
-                        .mapToObj(i -> answer.number("queueId") + ":" + (answer.number("queueOffset") + i))
+                        .mapToObj(
+                                i ->
+                                        answer.number("queueId")
+                                                + ":"
+                                                + (answer.number("queueOffset") + i))
                         .toList();
         return answer.fields().getOrDefault("places", String.join(",", contiguous));
     }

@@ -24,7 +24,16 @@ public final class Sends {
         return broker.call(
                 RequestCode.UPDATE_AND_CREATE_TOPIC,
                 new CreateTopicRequestHeader(
-                        topic, "TBW102", QUEUES, QUEUES, 6, "SINGLE_TAG", 0, false, attributes, false));
+                        topic,
+                        "TBW102",
+                        QUEUES,
+                        QUEUES,
+                        6,
+                        "SINGLE_TAG",
+                        0,
+                        false,
+                        attributes,
+                        false));
     }
 
     public static RemotingCommand single(String topic, int queueId, String properties) {

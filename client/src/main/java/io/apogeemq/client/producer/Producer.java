@@ -485,7 +485,10 @@ public final class Producer implements AutoCloseable {
             return this;
         }
 
-        /** Maximum retries; 2. */
+        /**
+         * Maximum retries; 2. If a topic de-duplicates and the outcome of a send is unknown, retries at
+         * the same broker name are not counted, unless this is 0.
+         */
         public Builder retries(int count) {
             retries = count;
             return this;

@@ -14,6 +14,8 @@ import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.send.DedupFields;
+import io.apogeemq.remoting.protocol.send.DedupFields.Place;
 import io.apogeemq.remoting.protocol.send.SendMessageResponseHeader;
 import io.apogeemq.remoting.transport.RemotingException;
 import java.time.Duration;
@@ -36,22 +38,39 @@ import org.slf4j.LoggerFactory;
  * keep the order. There is a delay between attempts to the same address. If other brokers remain,
  * an attempt gets half of the remaining time, so that a dead broker doesn't use up all of it.
  *
+ * <p>If the outcome is unknown at a broker name that de-duplicates the topic, the send <em>stays</em>
+ * there, since only that name recognises the repeat. These retries are harmless and not counted, so
+ * they can outlast a failover. If there are other brokers, they get the last quarter of the time.
+ *
  * <p>Threads: one step at a time, each on the thread that completed the previous one.
  */
 final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
     private static final Logger log = LoggerFactory.getLogger(SendAttempt.class);
     private static final long PAUSE_MILLIS = 50;
     private static final Duration STALE_ROUTE = Duration.ofSeconds(1);
+    private static final long STAYING_PAUSE_MILLIS = 200;
+    private static final Duration STALE_ROUTE_WHILE_STAYING = Duration.ofMillis(200);
+    private static final int MAX_LISTED_FAILURES = 20;
+
+    /** Gets the receipt or the failure, once; must not throw. */
+    interface Listener {
+        /**
+         * @param places of each message; empty if they follow each other, and after a failure
+         */
+        void done(SendReceipt receipt, List<Place> places, Throwable failure);
+    }
 
     private final Sender sender;
     private final OutgoingMessage message;
     private final Optional<QueueSelector> selector;
     private final long timeoutNanos;
     private final long deadlineNanos;
-    private final BiConsumer<SendReceipt, Throwable> whenDone;
+    private final Listener whenDone;
 
     private List<FailedAttempt> failures = List.of(); // mutable after the first failure
-    private int tries;
+    private int tries; // without those made while staying
+    private int triesWhileStaying;
+    private boolean isStaying;
     private MessageQueue queue; // of the latest attempt; null: not selected yet
     private String address = ""; // of the latest attempt
     private long triedNanos;
@@ -59,16 +78,13 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
     private boolean mayBeStored;
     private boolean routeRefreshed;
 
-    /**
-     * @param whenDone gets the receipt or the failure, once; must not throw
-     */
     SendAttempt(
             Sender sender,
             OutgoingMessage message,
             Optional<QueueSelector> selector,
             long timeoutNanos,
             long deadlineNanos,
-            BiConsumer<SendReceipt, Throwable> whenDone) {
+            Listener whenDone) {
         this.sender = sender;
         this.message = message;
         this.selector = selector;
@@ -112,7 +128,9 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
         inTime.whenComplete(
                 (found, failure) -> {
                     guard.close();
-                    if (failure != null) {
+                    if (failure != null && isStaying && leftNanos() > 0) {
+                        goOn(failure, true); // the route is gone while the topic has no master
+                    } else if (failure != null) {
                         fail(failures.isEmpty() ? failure : failedFor(failure));
                     } else {
                         tryOnce(found);
@@ -121,13 +139,18 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
     }
 
     private void tryOnce(TopicRoute route) {
+        if (isStaying && leftNanos() == 0) {
+            fail(failedFor(timedOut(lastFailure)));
+            return;
+        }
         try {
-            if (!chooseQueue(route)) {
+            isStaying = isStaying && stayNanos(route) > 0;
+            if (!isStaying && !chooseQueue(route)) {
                 return;
             }
             address = route.masterAddress(queue.brokerName()).orElse("");
             triedNanos = sender.clock().nanoTime();
-            tries++;
+            tries += isStaying ? 0 : 1;
             if (address.isEmpty()) {
                 goOn(
                         NoRouteException.noUsableBroker(
@@ -182,7 +205,21 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
         return chosen;
     }
 
+    /** How much longer the send may stay with its broker name. */
+    private long stayNanos(TopicRoute route) {
+        boolean canLeave =
+                selector.isEmpty()
+                        && tries <= sender.maxRetries()
+                        && route.publishQueues().stream()
+                                .anyMatch(it -> !it.brokerName().equals(queue.brokerName()));
+        return canLeave ? leftNanos() - timeoutNanos / 4 : Long.MAX_VALUE;
+    }
+
     private Duration attemptTime(TopicRoute route) {
+        if (isStaying) { // a master that hangs must leave time for its successor
+            long half = Math.max(leftNanos() / 2, Math.min(leftNanos(), timeoutNanos / 4));
+            return Duration.ofNanos(Math.max(0, Math.min(half, stayNanos(route))));
+        }
         long left = leftNanos();
         boolean isLast = tries > sender.maxRetries() || selector.isPresent();
         boolean elsewhere = route.publishBrokers() > 1;
@@ -217,7 +254,9 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
             if (header.traceOn()) { // brokers can switch tracing off
                 sender.trace(message, address, tookMillis, header.regionId(), header.msgId());
             }
-            whenDone.accept(receipt(code, header), null);
+            DedupFields dedup = DedupFields.read(response.fields());
+            sender.dedupBrokers().answered(message.topic(), queue.brokerName(), dedup.isOn());
+            whenDone.done(receipt(code, header, dedup.places()), dedup.places(), null);
             return;
         }
         BrokerRefusedException refused =
@@ -241,6 +280,7 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
         } else if (failure instanceof RemotingException.TimedOut
                 || failure instanceof RemotingException.Closed) {
             mayBeStored = true;
+            isStaying = isStaying || mayBeginToStay();
             sender.latency().failed(queue.brokerName());
         }
         if (failure instanceof RemotingException) {
@@ -249,11 +289,19 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
         goOn(failure, failure instanceof RemotingException);
     }
 
+    private boolean mayBeginToStay() {
+        return triesWhileStaying == 0
+                && sender.maxRetries() > 0
+                && sender.dedupBrokers().deduplicates(message.topic(), queue.brokerName());
+    }
+
     private void goOn(Throwable failure, boolean isWorthRetrying) {
         lastFailure = failure;
         sender.trace(message, address, tookMillis(), "", "");
         if (failures.isEmpty()) {
             failures = new ArrayList<>();
+        } else if (failures.size() == MAX_LISTED_FAILURES) {
+            failures.remove(MAX_LISTED_FAILURES - 1);
         }
         failures.add(
                 new FailedAttempt(
@@ -268,7 +316,7 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
                 failure.getMessage());
         if (sender.isClosed()) {
             fail(sender.closedError());
-        } else if (!isWorthRetrying || tries > sender.maxRetries()) {
+        } else if (!isWorthRetrying || (tries > sender.maxRetries() && !isStaying)) {
             fail(
                     failedFor(
                             failure instanceof RemotingException.TimedOut
@@ -276,6 +324,8 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
                                     : failure));
         } else if (leftNanos() <= 0) {
             fail(failedFor(timedOut(failure)));
+        } else if (isStaying) {
+            tryAgainStaying();
         } else {
             tryAgain();
         }
@@ -290,10 +340,20 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
             tryOnce(route);
             return;
         }
-        long pauseNanos =
-                Math.min(
-                        leftNanos() / 2,
-                        TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS << (2 * tries - 2)));
+        tryAfter(PAUSE_MILLIS << (2 * tries - 2), leftNanos() / 2);
+    }
+
+    /** Looks for a new master meanwhile. No pause reaches into the last quarter of the time. */
+    private void tryAgainStaying() {
+        routes().refreshIfOlderThan(message.topic(), STALE_ROUTE_WHILE_STAYING);
+        long untilLastQuarter = leftNanos() - timeoutNanos / 4;
+        tryAfter(
+                triesWhileStaying++ == 0 ? PAUSE_MILLIS : STAYING_PAUSE_MILLIS,
+                untilLastQuarter > 0 ? untilLastQuarter : leftNanos());
+    }
+
+    private void tryAfter(long pauseMillis, long maxNanos) {
+        long pauseNanos = Math.min(maxNanos, TimeUnit.MILLISECONDS.toNanos(pauseMillis));
         sender.timer()
                 .after(
                         Duration.ofNanos(pauseNanos),
@@ -301,10 +361,10 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
                         () -> fail(sender.closedError()));
     }
 
-    private SendReceipt receipt(int code, SendMessageResponseHeader header) {
+    private SendReceipt receipt(int code, SendMessageResponseHeader header, List<Place> places) {
         return new SendReceipt(
                 SendStatus.ofResponse(code),
-                message.ids(),
+                places.isEmpty() ? message.ids() : storedIds(places),
                 header.msgId(),
                 new MessageQueue(message.topic(), queue.brokerName(), header.queueId()),
                 header.queueOffset(),
@@ -313,8 +373,19 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
                 Optional.of(header.recallHandle()).filter(handle -> !handle.isEmpty()));
     }
 
+    /** A message that repeats the keys of another is stored under that one's id. */
+    private List<String> storedIds(List<Place> places) {
+        List<String> ids = new ArrayList<>(message.ids());
+        for (int i = 0; i < ids.size(); i++) {
+            if (!places.get(i).otherId().isEmpty()) {
+                ids.set(i, places.get(i).otherId());
+            }
+        }
+        return ids;
+    }
+
     private void fail(Throwable failure) {
-        whenDone.accept(null, failure);
+        whenDone.done(null, List.of(), failure);
     }
 
     private SendFailedException failedFor(Throwable cause) {

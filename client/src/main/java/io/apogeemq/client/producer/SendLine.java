@@ -7,6 +7,7 @@ import io.apogeemq.client.error.SendFailedException;
 import io.apogeemq.client.error.TimedOutException;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.send.DedupFields.Place;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -197,7 +198,7 @@ final class SendLine {
 
     private void start(SendBatch batch) {
         if (sender.isClosed()) {
-            done(batch, null, sender.closedError());
+            done(batch, null, List.of(), sender.closedError());
             return;
         }
         SendAttempt attempt;
@@ -209,16 +210,16 @@ final class SendLine {
                             selector,
                             batch.latest().timeoutNanos(),
                             batch.latest().deadlineNanos(),
-                            (receipt, failure) -> done(batch, receipt, failure));
+                            (receipt, places, failure) -> done(batch, receipt, places, failure));
         } catch (Throwable t) { // no memory: the messages fail, the line goes on
-            done(batch, null, t);
+            done(batch, null, List.of(), t);
             return;
         }
         attempt.startAt(batch.queue());
     }
 
     /** Starts the next request before the futures complete, whose callbacks may take long. */
-    private void done(SendBatch batch, SendReceipt receipt, Throwable failure) {
+    private void done(SendBatch batch, SendReceipt receipt, List<Place> places, Throwable failure) {
         boolean isSplit = false;
         lock.lock();
         try {
@@ -247,7 +248,7 @@ final class SendLine {
         if (failure != null) {
             fail(batch.sends(), failure);
         } else {
-            complete(batch.sends(), receipt);
+            complete(batch.sends(), receipt, places);
         }
     }
 
@@ -273,7 +274,7 @@ final class SendLine {
         };
     }
 
-    private static void complete(List<PendingSend> sends, SendReceipt receipt) {
+    private static void complete(List<PendingSend> sends, SendReceipt receipt, List<Place> places) {
         if (sends.size() == 1) {
             sends.get(0).complete(receipt);
             return;
@@ -282,7 +283,8 @@ final class SendLine {
         for (int i = 0; i < sends.size(); i++) {
             int comma = receipt.offsetMessageId().indexOf(',', from);
             int to = comma < 0 ? receipt.offsetMessageId().length() : comma;
-            sends.get(i).complete(receipt.ofOne(i, receipt.offsetMessageId().substring(from, to)));
+            String offsetId = receipt.offsetMessageId().substring(from, to);
+            sends.get(i).complete(receipt.ofOne(i, offsetId, places));
             from = comma < 0 ? from : comma + 1;
         }
     }

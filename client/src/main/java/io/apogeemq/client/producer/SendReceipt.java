@@ -3,11 +3,15 @@ package io.apogeemq.client.producer;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.remoting.protocol.send.DedupFields.Place;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * A broker's acknowledgement of a message or a batch.
+ *
+ * <p>If a topic de-duplicates, the receipt of a repeated message is that of its first copy. The
+ * messages of a batch then need not follow each other, nor be in one queue.
  *
  * @param status how safely it is stored
  * @param messageIds the client-assigned message ids; one unless it was a batch
@@ -63,15 +67,22 @@ public record SendReceipt(
                 Optional.empty());
     }
 
-    /** The receipt of one message of a batch. */
-    SendReceipt ofOne(int index, String itsOffsetMessageId) {
+    /**
+     * The receipt of one message of a batch.
+     *
+     * @param places of all its messages; empty if they follow each other
+     */
+    SendReceipt ofOne(int index, String itsOffsetMessageId, List<Place> places) {
         String id = messageIds.get(index);
+        Place place = places.isEmpty() ? null : places.get(index);
         return new SendReceipt(
                 status,
                 List.of(id),
                 itsOffsetMessageId,
-                queue,
-                queueOffset + index,
+                place == null
+                        ? queue
+                        : new MessageQueue(queue.topic(), queue.brokerName(), place.queueId()),
+                place == null ? queueOffset + index : place.queueOffset(),
                 id,
                 regionId,
                 Optional.empty());

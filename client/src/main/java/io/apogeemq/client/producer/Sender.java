@@ -30,6 +30,7 @@ final class Sender {
     private final QueueRotation rotation;
     private final UniqueKeys uniqueKeys;
     private final ConcurrentMap<String, SendLines> lines = new ConcurrentHashMap<>(); // by topic
+    private final DedupBrokers dedupBrokers = new DedupBrokers();
     private final InFlightBudget budget;
     private final Optional<TraceWriter> trace;
     private volatile boolean closing; // written by startClosing
@@ -73,6 +74,10 @@ final class Sender {
         return rotation;
     }
 
+    DedupBrokers dedupBrokers() {
+        return dedupBrokers;
+    }
+
     InFlightBudget budget() {
         return budget;
     }
@@ -110,7 +115,7 @@ final class Sender {
                             options.selector(),
                             send.timeoutNanos(),
                             send.deadlineNanos(),
-                            (receipt, failure) -> {
+                            (receipt, places, failure) -> {
                                 if (failure != null) {
                                     fail(send, failure);
                                 } else {
@@ -150,7 +155,7 @@ final class Sender {
                         options.selector(),
                         timeoutNanos,
                         beganNanos + timeoutNanos,
-                        (receipt, failure) -> {
+                        (receipt, places, failure) -> {
                             budget.release(batch.bodyBytes());
                             if (failure != null) {
                                 result.completeExceptionally(failure);

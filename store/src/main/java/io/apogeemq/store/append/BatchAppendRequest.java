@@ -41,6 +41,14 @@ public record BatchAppendRequest(
     /** The same request for other messages. */
     public BatchAppendRequest withEncoded(ByteBuffer messages) {
         return new BatchAppendRequest(
-                topic, queueId, sysFlag, bornTimestamp, bornHost, storeHost, reconsumeTimes, messages, check);
+                topic,
+                queueId,
+                sysFlag,
+                bornTimestamp,
+                bornHost,
+                storeHost,
+                reconsumeTimes,
+                messages,
+                check);
     }
 }
