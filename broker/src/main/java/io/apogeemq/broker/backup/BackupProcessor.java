@@ -4,6 +4,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.backup.BackupRangeRequestHeader;
 import io.apogeemq.remoting.protocol.backup.BackupRangeResponseHeader;
+import io.apogeemq.remoting.protocol.backup.BackupTables;
 import io.apogeemq.remoting.protocol.backup.BeginBackupResponseHeader;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.remoting.server.Reply;
@@ -43,11 +44,11 @@ public final class BackupProcessor {
     private record Session(long id, long logEnd, byte[] tables) {}
 
     private final MessageStore store;
-    private final Supplier<ReplicaTables> tables;
+    private final Supplier<BackupTables> tables;
     private final Deque<Session> sessions = new ArrayDeque<>(); // last used first; guarded by this
 
     /** @param tables all tables, with the next offset of every queue */
-    public BackupProcessor(MessageStore store, Supplier<ReplicaTables> tables) {
+    public BackupProcessor(MessageStore store, Supplier<BackupTables> tables) {
         this.store = store;
         this.tables = tables;
     }
@@ -58,10 +59,11 @@ public final class BackupProcessor {
             refuseUnconfirmed(reply);
             return;
         }
-        ReplicaTables now = tables.get();
+        BackupTables all = tables.get();
+        ReplicaTables now = all.core();
         long millis = store.now();
         Session session =
-                new Session(ThreadLocalRandom.current().nextLong(), now.logEnd(), compressed(now));
+                new Session(ThreadLocalRandom.current().nextLong(), now.logEnd(), compressed(all));
         var header =
                 new BeginBackupResponseHeader(
                         session.id,
@@ -134,7 +136,7 @@ public final class BackupProcessor {
                 "the end of the log is not confirmed yet; check the slaves with haStatus and try again");
     }
 
-    private static byte[] compressed(ReplicaTables tables) {
+    private static byte[] compressed(BackupTables tables) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (OutputStream out = new GZIPOutputStream(bytes)) {
             out.write(tables.toJson());

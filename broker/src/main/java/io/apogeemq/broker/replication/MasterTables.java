@@ -3,6 +3,7 @@ package io.apogeemq.broker.replication;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.offset.OffsetTable;
 import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.broker.state.StateTable;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -10,6 +11,7 @@ import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.protocol.DataVersion;
+import io.apogeemq.remoting.protocol.backup.BackupTables;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
@@ -17,9 +19,11 @@ import io.apogeemq.remoting.protocol.replica.TableVersions;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.LogOffsets;
 import io.apogeemq.store.MessageStore;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -101,11 +105,21 @@ public final class MasterTables {
     }
 
     /** All tables, with the next offset of every queue: for a backup. */
-    public ReplicaTables all() {
+    public BackupTables all() {
         // Not NONE: a table that was never written has that version.
         DataVersion none = DataVersion.NONE.next(-1, -1);
-        return journal.read(
-                () -> changedSince(new TableVersions(true, none, none, none, none), true));
+        var nothing = new TableVersions(true, none, none, none, none);
+        return journal.read(() -> new BackupTables(changedSince(nothing, true), otherFiles()));
+    }
+
+    private Map<String, String> otherFiles() {
+        Set<StateTable> core = Set.of(topics, groups, offsets);
+        Map<String, String> texts = new HashMap<>();
+        journal.files(table -> !core.contains(table))
+                .forEach(
+                        (name, file) ->
+                                texts.put(name, new String(file.toJson(), StandardCharsets.UTF_8)));
+        return texts;
     }
 
     private ReplicaTables changedSince(TableVersions known, boolean ofAllQueues) {

@@ -178,6 +178,20 @@ public final class StateJournal {
         };
     }
 
+    /** The content that the files of these tables would get now, by file name. */
+    public Map<String, JsonBody> files(Predicate<StateTable> isWanted) {
+        Map<String, JsonBody> byName = new TreeMap<>();
+        locked(
+                () ->
+                        files.stream()
+                                .filter(file -> isWanted.test(file.table()))
+                                .forEach(
+                                        file ->
+                                                byName.put(
+                                                        file.table().fileName(), file.snapshot())));
+        return byName;
+    }
+
     // ---- slave
 
     /** Takes the {@link #snapshot} of a master, once the log has all that it counts. */

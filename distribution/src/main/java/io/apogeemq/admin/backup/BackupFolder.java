@@ -3,7 +3,7 @@ package io.apogeemq.admin.backup;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
-import io.apogeemq.remoting.protocol.replica.ReplicaTables;
+import io.apogeemq.remoting.protocol.backup.BackupTables;
 import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreInUse;
@@ -36,7 +36,7 @@ import java.util.zip.ZipException;
  *
  * <pre>
  * backup-000007.json.gz   a {@link Manifest}; written last, so a backup exists whole or not at all
- * tables-000007.json.gz   its topics, groups and progress, as the broker sent them
+ * tables-000007.json.gz   its tables, as the broker sent them
  * log/                    the {@link Chunk}s of all backups
  * partial                 the file that is being written
  * lock                    held while a backup is taken; readers need no write access
@@ -116,8 +116,8 @@ public final class BackupFolder {
         }
     }
 
-    ReplicaTables tables(Manifest backup) throws IOException {
-        return ReplicaTables.read(unpack(packedTables(backup)));
+    BackupTables tables(Manifest backup) throws IOException {
+        return BackupTables.read(unpack(packedTables(backup)));
     }
 
     byte[] packedTables(Manifest backup) throws IOException {

@@ -4,8 +4,10 @@ import io.apogeemq.broker.delay.TimerProgress;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.io.AtomicFile;
+import io.apogeemq.common.io.SafePath;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.protocol.backup.BackupTables;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
@@ -35,14 +37,20 @@ final class RestoredTables {
 
     private static final String TRANSACTION_GROUP = "@CID_RMQ_SYS_TRANS";
 
+    /** Not restored: {@link #deletions} decides which count, and offsets are fitted to that. */
+    private static final String DELETIONS_FILE = "topicDeletions.json";
+
     private final Optional<ReplicaTables> before;
     private final ReplicaTables after;
     private final ReplicaTables base;
+    private final Map<String, String> files;
 
     RestoredTables(BackupFolder folder, RestorePoint point) throws IOException {
-        this.base = folder.tables(point.before().orElse(point.after()));
+        BackupTables first = folder.tables(point.before().orElse(point.after()));
+        this.base = first.core();
+        this.files = first.files();
         this.before = point.before().map(backup -> base);
-        this.after = before.isEmpty() || point.isExact() ? base : folder.tables(point.after());
+        this.after = before.isEmpty() || point.isExact() ? base : folder.tables(point.after()).core();
     }
 
     /** A deletion has no time: it counts if the backup before has it, or a restored record follows it. */
@@ -65,6 +73,7 @@ final class RestoredTables {
         writeSettings(configDir.resolve("topics.json"), topics(store, gone));
         writeSettings(configDir.resolve("subscriptionGroup.json"), groups());
         write(configDir.resolve("consumerOffset.json"), offsets(store, gone));
+        writeOtherTables(configDir);
         Optional<DelayOffsetTable> delays = before.flatMap(ReplicaTables::delayOffsets);
         if (delays.isPresent()) {
             write(configDir.resolve("delayOffset.json"), delays.get());
@@ -81,6 +90,16 @@ final class RestoredTables {
                 before.isEmpty() ? "" : '"' + StateJournal.STAMP + "\":" + base.logEnd() + ',';
         new AtomicFile(file)
                 .replace(('{' + stamp + json.substring(1)).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Each has its stamp, so the broker replays the changes up to the end of the log. */
+    private void writeOtherTables(Path configDir) throws IOException {
+        for (Map.Entry<String, String> file : files.entrySet()) {
+            if (!file.getKey().equals(DELETIONS_FILE)) {
+                new AtomicFile(SafePath.child(configDir, file.getKey()))
+                        .replace(file.getValue().getBytes(StandardCharsets.UTF_8));
+            }
+        }
     }
 
     private static void write(Path file, JsonBody table) throws IOException {

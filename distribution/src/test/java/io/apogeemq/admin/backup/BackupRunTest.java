@@ -9,6 +9,7 @@ import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.store.MqStore;
 import io.apogeemq.broker.backup.RestoreMarker;
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.common.message.Message;
@@ -16,15 +17,20 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.DataVersion;
+import io.apogeemq.remoting.protocol.backup.BackupTables;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
 import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.server.StandaloneServer;
 import io.apogeemq.store.StoreException;
 import io.apogeemq.store.file.StoreLayout;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,6 +38,8 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +48,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -155,6 +165,9 @@ class BackupRunTest {
                 int at = random.nextInt(10, whole.length); // gzip ignores most of its header
                 byte[] damaged = whole.clone();
                 damaged[at] ^= -1;
+                if (i % 2 == 0 && !file.equals(chunk) && unpacksAlike(whole, damaged)) {
+                    continue;
+                }
                 Files.write(file, i % 2 == 0 ? damaged : Arrays.copyOf(whole, at));
                 assertTrue(mqstore(1, "backups", from, "--verify").contains(file + "' is damaged"));
                 assertTrue(
@@ -171,6 +184,16 @@ class BackupRunTest {
         mqstore(0, "backups", from, "--verify");
         mqstore(0, "restore", target.toString(), "-f", from, "-b", "1");
         assertEquals(10, messages(target));
+    }
+
+    /** A changed byte may refer to another copy of the same text, which is no damage. */
+    private static boolean unpacksAlike(byte[] whole, byte[] changed) {
+        try (InputStream one = new GZIPInputStream(new ByteArrayInputStream(whole));
+                InputStream other = new GZIPInputStream(new ByteArrayInputStream(changed))) {
+            return Arrays.equals(one.readAllBytes(), other.readAllBytes());
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     @Test
@@ -246,6 +269,61 @@ class BackupRunTest {
                         .topics()
                         .values()
                         .containsAll(topics));
+    }
+
+    @Test
+    void restoresTablesThatTheToolDoesNotKnow() throws IOException {
+        send(1);
+        Manifest first = backUp(ALL, false);
+        BackupTables sent = folder.tables(first);
+        stop(); // no file is being replaced while they are listed
+        Set<String> expected = tableFiles(directory.resolve("store"));
+        assertTrue(expected.removeAll(List.of("topics.json", "subscriptionGroup.json")));
+        assertTrue(expected.remove("consumerOffset.json"));
+        assertEquals(expected, sent.files().keySet());
+        startOn(directory.resolve("store"));
+
+        Map<String, String> files = new HashMap<>(sent.files());
+        files.put("later.json", "{\"of a later feature\":1,\"replayFrom\":0}");
+        addBackup(first, new BackupTables(sent.core(), files));
+        Path config = restore().resolve("config");
+
+        files.remove("topicDeletions.json");
+        for (Map.Entry<String, String> file : files.entrySet()) {
+            assertEquals(file.getValue(), Files.readString(config.resolve(file.getKey())));
+        }
+    }
+
+    /** The names of the journal's files. */
+    private static Set<String> tableFiles(Path store) throws IOException {
+        Set<String> names = new HashSet<>();
+        try (DirectoryStream<Path> all =
+                Files.newDirectoryStream(store.resolve("config"), "*.json")) {
+            for (Path file : all) {
+                if (Files.readString(file).contains(StateJournal.STAMP)) {
+                    names.add(file.getFileName().toString());
+                }
+            }
+        }
+        return names;
+    }
+
+    /** Adds a backup with the log of the last one. */
+    private void addBackup(Manifest last, BackupTables tables) throws IOException {
+        ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(packed)) {
+            out.write(tables.toJson());
+        }
+        folder.commit(
+                new Manifest(
+                        last.number() + 1,
+                        last.millis(),
+                        last.settings(),
+                        last.logStart(),
+                        last.logEnd(),
+                        BackupFolder.crcOf(packed.toByteArray()),
+                        last.chunks()),
+                packed.toByteArray());
     }
 
     @Test
