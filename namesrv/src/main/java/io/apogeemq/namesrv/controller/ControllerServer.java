@@ -109,7 +109,7 @@ public final class ControllerServer implements AutoCloseable {
                                 machine));
         ControllerRequests requests =
                 new ControllerRequests(
-                        new GroupProcessor(config.raft(), raft, heartbeats, elections, timer),
+                        new GroupProcessor(raft, heartbeats, elections, timer),
                         new MemberProcessor(config.raft().group(), raft),
                         raft,
                         getConfig,

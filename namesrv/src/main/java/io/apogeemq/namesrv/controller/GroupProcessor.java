@@ -8,7 +8,6 @@ import io.apogeemq.namesrv.controller.model.ControllerState;
 import io.apogeemq.namesrv.controller.model.RegisterBroker;
 import io.apogeemq.namesrv.controller.model.RemoveBrokers;
 import io.apogeemq.namesrv.controller.raft.Consensus;
-import io.apogeemq.namesrv.controller.raft.RaftConfig;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -20,7 +19,6 @@ import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
 import io.apogeemq.remoting.protocol.controller.CleanBrokerDataRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatResponseHeader;
-import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.GetReplicaInfoRequestHeader;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
@@ -60,19 +58,16 @@ final class GroupProcessor {
     private static final int MAX_TEXT = 255;
     private static final int MAX_PORT = 65_535;
 
-    private final RaftConfig config;
     private final Consensus raft;
     private final Heartbeats heartbeats;
     private final Elections elections;
     private final ScheduledExecutorService timer;
 
     GroupProcessor(
-            RaftConfig config,
             Consensus raft,
             Heartbeats heartbeats,
             Elections elections,
             ScheduledExecutorService timer) {
-        this.config = config;
         this.raft = raft;
         this.heartbeats = heartbeats;
         this.elections = elections;
@@ -134,23 +129,6 @@ final class GroupProcessor {
                 .group(brokerName)
                 .filter(it -> it.members().containsKey(id))
                 .isPresent();
-    }
-
-    /** CONTROLLER_GET_METADATA_INFO (1005): any member answers. */
-    void metadata(RemotingCommand request, Reply reply) {
-        String leader = raft.leaderId().orElse("");
-        StringBuilder peers = new StringBuilder();
-        config.peers()
-                .forEach((id, address) -> peers.append(id).append(':').append(address).append(';'));
-        succeed(
-                reply,
-                new ControllerMetadataResponseHeader(
-                        config.group(),
-                        leader,
-                        config.peers().getOrDefault(leader, ""),
-                        raft.isLeading(),
-                        peers.toString()),
-                null);
     }
 
     /** CONTROLLER_GET_NEXT_BROKER_ID (1012). */
