@@ -50,7 +50,8 @@ final class RestoredTables {
         this.base = first.core();
         this.files = first.files();
         this.before = point.before().map(backup -> base);
-        this.after = before.isEmpty() || point.isExact() ? base : folder.tables(point.after()).core();
+        this.after =
+                before.isEmpty() || point.isExact() ? base : folder.tables(point.after()).core();
     }
 
     /** A deletion has no time: it counts if the backup before has it, or a restored record follows it. */

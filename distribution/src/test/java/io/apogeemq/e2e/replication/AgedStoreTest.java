@@ -65,14 +65,13 @@ class AgedStoreTest {
                     TopicName.TIMER_WHEEL,
                     TopicName.TRANSACTION_HALF,
                     TopicName.TRANSACTION_OP);
-    private static final String[] SETTINGS = {
-        "mappedFileSizeTimerLog=" + AgedStore.TIMER_FILE_BYTES,
-        "transactionTimeOut=0",
-        "transactionCheckInterval=200",
-        "transactionCheckMax=1000",
-        "flushIntervalCommitLog=20",
-        "controllerHeartBeatTimeoutMills=30000"
-    };
+    private static final String[] SETTINGS =
+            Patience.with(
+                    "mappedFileSizeTimerLog=" + AgedStore.TIMER_FILE_BYTES,
+                    "transactionTimeOut=0",
+                    "transactionCheckInterval=200",
+                    "transactionCheckMax=1000",
+                    "flushIntervalCommitLog=20");
 
     private final List<String> sent = new ArrayList<>();
     private final Set<String> consumed = ConcurrentHashMap.newKeySet();

@@ -31,7 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Topics, groups, offsets and decisions outlive their master. */
 class ConfirmedChangesTest {
-    private static final String PATIENT = "controllerHeartBeatTimeoutMills=30000";
+    private static final String[] PATIENT = Patience.with();
+    private static final String DELAYED = "DELAY\u00011";
 
     @TempDir Path directory;
 
@@ -56,12 +57,12 @@ class ConfirmedChangesTest {
         startElected();
         calls.setTopics(a, topic("Grown", 1, 6), topic("Closed", 1, 6), topic("Gone", 1, 6));
         calls.send(a, "Gone", "", 1);
-        calls.send(a, "Gone", "DELAY\u00011", 1);
         calls.commit(a, "Gone", 1);
         consumeTo(10, "Grown", 10);
         var disabled = SubscriptionGroupConfig.builder("Off").consumeEnable(false).build();
 
         calls.setTopics(a, topic("Grown", 4, 6), topic("Closed", 1, 4));
+        calls.send(a, "Gone", DELAYED, 1);
         calls.deleteTopic(a, "Gone");
         calls.resetToStart(a, "Grown");
         calls.setGroup(a, disabled);
@@ -72,6 +73,9 @@ class ConfirmedChangesTest {
         assertEquals(Optional.of(disabled), calls.group(b, "Off"));
         calls.commit(b, "Grown", 10); // of a consumer that has not heard of the reset
         assertEquals(0, calls.committed(b, "Grown"));
+        calls.send(b, "First", DELAYED, 1); // is delivered behind the one for the deleted topic
+        await().atMost(Deadline.LONG)
+                .until(() -> group.messages(group.member("b"), "First", 1) == 2);
         assertEquals(Optional.empty(), calls.topic(b, "Gone"));
         assertEquals(-1, calls.committed(b, "Gone"));
     }
@@ -121,7 +125,7 @@ class ConfirmedChangesTest {
         calls.commit(a, "Reset", 0);
         group.stop("a");
 
-        a = group.startMaster("a").address();
+        a = group.startMaster("a", PATIENT).address();
 
         awaitCommitted(a, "T", 50);
         awaitCommitted(b, "T", 50);
@@ -137,7 +141,7 @@ class ConfirmedChangesTest {
         calls.send(a, "Old", "", 1);
         group.stop("a");
         copy(directory.resolve("a"), directory.resolve("restored"), hasStamps);
-        a = group.startMaster("a").address();
+        a = group.startMaster("a", PATIENT).address();
         group.awaitMaster(group.member("a"), 1);
         consumeTo(1, "First", 1); // later commits reach the slave in the log, not in its snapshot
         calls.setTopics(a, topic("New", 3, 6));
@@ -145,7 +149,7 @@ class ConfirmedChangesTest {
         consumeTo(7, "New", 10);
         group.stop("a");
 
-        a = group.start("restored", "brokerRole=" + role).address();
+        a = group.start("restored", Patience.with("brokerRole=" + role)).address();
         assertEquals(Optional.of(topic("New", 3, 6)), calls.topic(a, "New"));
         group.awaitMaster(group.member("restored"), 1);
         consumeTo(1, "Later", 1);
@@ -172,7 +176,7 @@ class ConfirmedChangesTest {
         }
         group.stop("a");
 
-        BrokerServer promoted = group.startMaster("b");
+        BrokerServer promoted = group.startMaster("b", PATIENT);
         a = group.startSlave("a", 1).address();
         group.awaitMaster(promoted, 1);
         calls.send(promoted.address(), "Later", "", 1);
@@ -180,7 +184,8 @@ class ConfirmedChangesTest {
                 .until(
                         () ->
                                 calls.topic(a, "Later").isPresent()
-                                        && calls.topic(a, "Orders").isPresent());
+                                        && calls.topic(a, "Orders").isPresent()
+                                        && group.member("a").registeredCount() == 1);
         group.stop("b");
 
         assertEquals(sent, traffic.consume(10));
@@ -205,9 +210,10 @@ class ConfirmedChangesTest {
     }
 
     private void startConfigured() {
-        a = group.startMaster("a").address();
+        a = group.startMaster("a", PATIENT).address();
         b = group.startSlave("b", 1).address();
         group.awaitMaster(group.member("a"), 1);
+        await().atMost(Deadline.LONG).until(() -> group.member("b").registeredCount() == 1);
     }
 
     private void startElected() {

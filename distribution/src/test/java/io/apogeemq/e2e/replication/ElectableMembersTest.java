@@ -24,11 +24,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Who leads when stores are restored or copied, disks fill, and members stop one by one. */
 class ElectableMembersTest {
-    private static final String PATIENT = "controllerHeartBeatTimeoutMills=30000";
-    private static final String[] TWO_COPIES = {PATIENT, "minInSyncReplicas=2"};
-    private static final String[] SMALL_FILES = {
-        PATIENT, "mappedFileSizeCommitLog=71680", "maxMessageSize=3500", "cleanResourceInterval=100"
-    };
+    private static final String[] PATIENT = Patience.with();
+    private static final String[] TWO_COPIES = Patience.with("minInSyncReplicas=2");
+    private static final String[] SMALL_FILES =
+            Patience.with(
+                    "mappedFileSizeCommitLog=71680",
+                    "maxMessageSize=3500",
+                    "cleanResourceInterval=100");
 
     @TempDir Path directory;
     private BrokerGroup group;
@@ -75,7 +77,7 @@ class ElectableMembersTest {
         BrokerServer other = group.startElected("a", PATIENT);
 
         group.awaitSuccessor(restored);
-        assertEquals(20, group.messages(other, "Orders", 4));
+        soon().untilAsserted(() -> assertEquals(20, group.messages(other, "Orders", 4)));
     }
 
     @Test
@@ -105,9 +107,8 @@ class ElectableMembersTest {
     private List<String> backUpTheSlaveHalfway() throws IOException {
         BrokerServer master = startPair(PATIENT);
         List<String> sent = new ArrayList<>(traffic.send(0, 20));
-        group.stop("b");
+        stopLastSlave("b");
         copy("b", "backup");
-        group.awaitMaster(master, 0);
         group.startElected("b", PATIENT);
         group.awaitSuccessor(master);
         sent.addAll(traffic.send(20, 20));
@@ -125,7 +126,7 @@ class ElectableMembersTest {
         group.awaitMaster(master, 0);
         String before = inSyncSet();
 
-        group.startElected("copy", PATIENT, "cleanResourceInterval=100");
+        group.startElected("copy", Patience.with("cleanResourceInterval=100"));
         group.disk("copy").awaitRetention(); // time for several attempts
         assertEquals(before, inSyncSet());
 

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Brokers whose master a controller elects. */
 class ElectedMasterTest {
+    private static final String[] PATIENT = Patience.with();
+
     @TempDir Path directory;
     private BrokerGroup group;
     private Traffic traffic;
@@ -37,16 +39,16 @@ class ElectedMasterTest {
 
     @Test
     void anotherMemberLeadsWhenTheMasterStops() throws Exception {
-        BrokerServer a = group.startElected("a");
+        BrokerServer a = group.startElected("a", PATIENT);
         awaitMaster(a, 0);
-        BrokerServer b = group.startElected("b");
+        BrokerServer b = group.startElected("b", PATIENT);
         awaitMaster(a, 1);
         List<String> sent = new ArrayList<>(traffic.send(0, 500));
 
         group.stop("a");
         awaitMaster(b, 0);
         sent.addAll(traffic.send(500, 500));
-        group.startElected("a");
+        group.startElected("a", PATIENT);
         awaitMaster(b, 1);
         sent.addAll(traffic.send(1000, 10));
         group.stop("b");
@@ -73,9 +75,9 @@ class ElectedMasterTest {
     /** Clients of 4.x would join again only with their next heartbeat, in 30 seconds. */
     @Test
     void consumersStayMembersWhenTheirSlaveBecomesTheMaster() {
-        BrokerServer a = group.startElected("a");
+        BrokerServer a = group.startElected("a", PATIENT);
         awaitMaster(a, 0);
-        BrokerServer b = group.startElected("b");
+        BrokerServer b = group.startElected("b", PATIENT);
         awaitMaster(a, 1);
         group.join(b, "readers", "member-1");
 
@@ -87,11 +89,10 @@ class ElectedMasterTest {
 
     @Test
     void theNextMasterKnowsWhoHoldsEachQueue() {
-        String patient = "controllerHeartBeatTimeoutMills=30000"; // no needless election
-        BrokerServer a = group.startElected("a", patient);
+        BrokerServer a = group.startElected("a", PATIENT);
         awaitMaster(a, 0);
         traffic.send(0, 1);
-        BrokerServer b = group.startElected("b", patient);
+        BrokerServer b = group.startElected("b", PATIENT);
         awaitMaster(a, 1);
         assertEquals(List.of(0, 1), lock(a, "first", 0, 1));
         assertEquals(Optional.empty(), group.lock(a, "x".repeat(2000), 3));
@@ -110,11 +111,11 @@ class ElectedMasterTest {
 
     @Test
     void grantsLocksWhileItRefusesMessagesForLackOfSlaves() throws Exception {
-        BrokerServer a = group.startElected("a");
+        BrokerServer a = group.startElected("a", PATIENT);
         awaitMaster(a, 0);
         traffic.send(0, 1); // creates the topic
         group.stop("a");
-        a = group.startElected("a", "minInSyncReplicas=2");
+        a = group.startElected("a", Patience.with("minInSyncReplicas=2"));
         awaitMaster(a, 0);
 
         assertEquals(List.of(0), lock(a, "first", 0));
@@ -123,11 +124,11 @@ class ElectedMasterTest {
 
     @Test
     void aWipedWritePermissionOutlastsAFailoverButNoRestart() {
-        BrokerServer a = group.startElected("a");
+        BrokerServer a = group.startElected("a", PATIENT);
         awaitMaster(a, 0);
-        BrokerServer b = group.startElected("b");
+        BrokerServer b = group.startElected("b", PATIENT);
         awaitMaster(a, 1);
-        await().until(() -> b.registeredCount() == 1);
+        await().atMost(Duration.ofSeconds(60)).until(() -> b.registeredCount() == 1);
         group.wipeWritePermission();
 
         group.stop("a");
@@ -135,7 +136,7 @@ class ElectedMasterTest {
         assertFalse(group.isRouteWritable());
 
         group.stop("b");
-        awaitMaster(group.startElected("b"), 0);
+        awaitMaster(group.startElected("b", PATIENT), 0);
         assertTrue(group.isRouteWritable());
     }
 

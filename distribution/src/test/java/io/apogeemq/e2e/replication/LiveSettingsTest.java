@@ -95,6 +95,7 @@ class LiveSettingsTest {
     void asksForMoreCopiesAndForFewer() {
         BrokerServer master = group.startMaster("a", "haMaxTimeSlaveNotCatchup=1m");
         group.startSlave("b", 1);
+        group.awaitMaster(master, 1);
         try (Producer producer = new Traffic(group.nameServers()).producer()) {
             await().atMost(Deadline.LONG)
                     .until(() -> producer.send(Traffic.message(0)).status() == SendStatus.SEND_OK);

@@ -28,12 +28,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Stores that earlier releases wrote open with everything in them; see {@code src/test/stores}. */
 class ReleasedStoresTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final String[] ELECTED = {
-        "mappedFileSizeTimerLog=4096",
-        "transactionCheckInterval=200",
-        "transactionCheckMax=1000",
-        "controllerHeartBeatTimeoutMills=30000"
-    };
+    private static final String[] ELECTED =
+            Patience.with(
+                    "mappedFileSizeTimerLog=4096",
+                    "transactionCheckInterval=200",
+                    "transactionCheckMax=1000");
 
     @TempDir Path directory;
     private BrokerGroup group;

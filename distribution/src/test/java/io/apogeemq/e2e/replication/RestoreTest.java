@@ -37,15 +37,14 @@ import org.junit.jupiter.api.io.TempDir;
 class RestoreTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final String[] SETTINGS = {
-        "mappedFileSizeTimerLog=" + AgedStore.TIMER_FILE_BYTES,
-        "messageDelayLevel=1s 1h",
-        "transactionTimeOut=0",
-        "transactionCheckInterval=200",
-        "transactionCheckMax=1000",
-        "flushIntervalCommitLog=20",
-        "controllerHeartBeatTimeoutMills=30000"
-    };
+    private static final String[] SETTINGS =
+            Patience.with(
+                    "mappedFileSizeTimerLog=" + AgedStore.TIMER_FILE_BYTES,
+                    "messageDelayLevel=1s 1h",
+                    "transactionTimeOut=0",
+                    "transactionCheckInterval=200",
+                    "transactionCheckMax=1000",
+                    "flushIntervalCommitLog=20");
 
     @TempDir Path directory;
     private BrokerGroup group;
@@ -195,7 +194,7 @@ class RestoreTest {
 
         restore("c");
         // On the old master's address, where the controller can't tell that one has ended.
-        group.startElected("c", "listenPort=" + port, "controllerHeartBeatTimeoutMills=30000");
+        group.startElected("c", Patience.with("listenPort=" + port));
         String controller = group.controllerAddress();
         await().atMost(PATIENCE)
                 .until(

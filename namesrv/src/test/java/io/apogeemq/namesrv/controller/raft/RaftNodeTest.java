@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.TimeDuration;
@@ -204,7 +205,7 @@ class RaftNodeTest {
         start("n0");
         RaftNode old = running.get("n0").node;
         await().atMost(LONG).until(old::isLeading);
-        assertFails("data of another group", old.addMember("n1", rival));
+        awaitRefusal("data of another group", () -> old.addMember("n1", rival));
         assertEquals(expected, old.state());
     }
 
@@ -220,7 +221,7 @@ class RaftNodeTest {
         assertFails("start it first", first.addMember("n1", peers.get("n1")));
         start("n1");
         start("n2");
-        assertFails("is controller 'n2'", first.addMember("n1", peers.get("n2")));
+        awaitRefusal("is controller 'n2'", () -> first.addMember("n1", peers.get("n2")));
         assertFails("choose another id", first.addMember("n0", peers.get("n2")));
 
         for (String id : List.of("n1", "n2")) {
@@ -231,8 +232,7 @@ class RaftNodeTest {
         awaitVoters();
         stop("n0");
         assertEquals(expected, confirmedState());
-        await().atMost(LONG)
-                .untilAsserted(() -> assertFails("no majority", leader().node.removeMember("n1")));
+        awaitRefusal("no majority", () -> leader().node.removeMember("n1"));
 
         await().atMost(LONG)
                 .until(
@@ -279,6 +279,11 @@ class RaftNodeTest {
         RaftConfig config = new RaftConfig(group, id, peers, folder.resolve("n0"));
         assertMentions(
                 text, assertThrows(ConfigException.class, () -> new RaftMember(config).close()));
+    }
+
+    /** Repeats a change that is refused for another reason, such as a member that is slow to answer. */
+    private static void awaitRefusal(String text, Supplier<CompletableFuture<?>> change) {
+        await().atMost(LONG).untilAsserted(() -> assertFails(text, change.get()));
     }
 
     private static void assertFails(String text, CompletableFuture<?> result) {
