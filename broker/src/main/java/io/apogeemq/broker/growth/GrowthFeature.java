@@ -1,5 +1,12 @@
 package io.apogeemq.broker.growth;
 
+import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
+import static io.apogeemq.broker.feature.Roles.MASTER;
+import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.remoting.code.RequestCode.GET_GROWTH_PLANS;
+import static io.apogeemq.remoting.code.RequestCode.GET_PENDING_WORK;
+import static io.apogeemq.remoting.code.RequestCode.RECORD_GROWTH_STEP;
+
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.GroupFeature;
@@ -12,6 +19,8 @@ import java.util.Optional;
 
 /** Records the steps by which topics and brokers grow and shrink. */
 public final class GrowthFeature {
+    private final GrowthPlans plans;
+
     public GrowthFeature(
             FeatureHost host,
             StateFeature state,
@@ -21,5 +30,25 @@ public final class GrowthFeature {
             StatsFeature stats,
             DelayFeature delays,
             TransactionFeature transactions,
-            Optional<GrowthFeature> before) {}
+            Optional<GrowthFeature> before) {
+        plans =
+                before.isPresent()
+                        ? before.get().plans
+                        : GrowthPlans.open(state.journal(), topics.configs(), host.live());
+
+        var steps = new StepProcessor(plans, state, topics, offsets, host.store());
+        var pending =
+                host.onMaster(
+                        () ->
+                                new PendingWorkProcessor(
+                                        host.store(),
+                                        topics,
+                                        groups,
+                                        offsets.committed(),
+                                        stats.counters(),
+                                        new DelayedCount(host, delays.deliveries(), plans)));
+        host.serve(GET_GROWTH_PLANS, steps::list, ADMIN, ANY_ROLE);
+        host.serve(RECORD_GROWTH_STEP, steps::record, ADMIN, MASTER);
+        host.serve(GET_PENDING_WORK, pending.map(host::ifConfirmed), ADMIN, MASTER);
+    }
 }

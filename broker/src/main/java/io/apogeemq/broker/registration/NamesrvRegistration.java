@@ -132,6 +132,11 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
         registerAll();
     }
 
+    @Override
+    public void onRoutesChanged() {
+        registerAll();
+    }
+
     /** Sends full registrations now, for changes that affect many topics. */
     public void registerAll() {
         onScheduler(() -> links.forEach(NamesrvLink::registerFully));

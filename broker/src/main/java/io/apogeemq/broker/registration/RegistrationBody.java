@@ -83,6 +83,9 @@ class RegistrationBody {
 
     private TopicConfig permitted(TopicConfig topic) {
         int brokerPermission = live.brokerPermission();
+        if (topics.isReadOnlyInRoutes()) {
+            brokerPermission &= ~QueuePermission.WRITE;
+        }
         boolean isOpen =
                 QueuePermission.isReadable(brokerPermission)
                         && QueuePermission.isWritable(brokerPermission);

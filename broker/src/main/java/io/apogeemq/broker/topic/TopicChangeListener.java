@@ -10,4 +10,7 @@ public interface TopicChangeListener {
 
     /** A topic was deleted. */
     void onDeleted(String topic);
+
+    /** The routes of all topics have changed, but not their settings. */
+    default void onRoutesChanged() {}
 }

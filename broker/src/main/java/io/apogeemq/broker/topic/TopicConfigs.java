@@ -39,6 +39,7 @@ public final class TopicConfigs implements StateTable {
     private final List<TopicChangeListener> listeners = new CopyOnWriteArrayList<>();
     private final List<TopicDependent> dependents = new CopyOnWriteArrayList<>();
     private volatile boolean wasComplete;
+    private volatile boolean isReadOnlyInRoutes;
     private volatile DataVersion version = DataVersion.NONE; // written after the topics
 
     private TopicConfigs(StateJournal journal, Clock clock) {
@@ -112,7 +113,16 @@ public final class TopicConfigs implements StateTable {
 
     /** The same for several topics, all or none. */
     public void createOrUpdateAll(Collection<TopicConfig> wanted) {
-        journal.change(() -> entriesFor(wanted));
+        journal.change(
+                () -> {
+                    wanted.forEach(this::checkChange);
+                    return entriesFor(wanted);
+                });
+    }
+
+    private void checkChange(TopicConfig wanted) {
+        find(wanted.topicName())
+                .ifPresent(present -> dependents.forEach(it -> it.checkChange(present, wanted)));
     }
 
     /** Creates a topic; false if it exists. */
@@ -128,7 +138,7 @@ public final class TopicConfigs implements StateTable {
         journal.change(() -> entriesForDeleted(unwanted));
     }
 
-    private List<StateEntry> entriesFor(Collection<TopicConfig> wanted) {
+    List<StateEntry> entriesFor(Collection<TopicConfig> wanted) {
         List<StateEntry> entries = new ArrayList<>();
         for (TopicConfig topic : wanted) {
             entries.add(new StateEntry(NAME, topic.topicName(), TopicConfigJson.toJson(topic)));
@@ -176,6 +186,20 @@ public final class TopicConfigs implements StateTable {
      */
     public void renewVersion(long epoch) {
         journal.changeLocally(this, () -> nextVersion(epoch));
+    }
+
+    /** Whether producers are to be told that no topic of this broker is writable. */
+    public boolean isReadOnlyInRoutes() {
+        return isReadOnlyInRoutes;
+    }
+
+    /** Changes the routes only: sends are accepted as before. Call under the lock of the journal. */
+    public void setReadOnlyInRoutes(boolean isReadOnly) {
+        if (isReadOnly != isReadOnlyInRoutes) {
+            isReadOnlyInRoutes = isReadOnly;
+            renewVersion();
+            listeners.forEach(TopicChangeListener::onRoutesChanged);
+        }
     }
 
     private void nextVersion(long epoch) {

@@ -6,6 +6,9 @@ import java.util.List;
 
 /** A table that changes with the topics, in the same record. Asked on a master, under the lock of the journal. */
 public interface TopicDependent {
+    /** May refuse an administrator's change of a topic that exists. */
+    default void checkChange(TopicConfig present, TopicConfig wanted) {}
+
     /** Its entries for a topic that is created or changed; may refuse that. */
     List<StateEntry> entriesFor(TopicConfig topic);
 

@@ -12,9 +12,11 @@ import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_TOPIC;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_TOPIC_LIST;
 
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageStore;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +29,7 @@ public final class TopicFeature {
     private final TopicConfigs configs;
     private final TopicDeletions deletions;
     private final SystemTopics system;
+    private final TopicProcessor topics;
 
     /**
      * @param isPromoted a master without the journal sends messages before their topic, so some may be missing
@@ -66,7 +69,7 @@ public final class TopicFeature {
         }
         onDeleted(stats.counters()::removeTopic);
 
-        var topics =
+        topics =
                 new TopicProcessor(
                         configs,
                         deletions,
@@ -92,6 +95,19 @@ public final class TopicFeature {
 
     public SystemTopics system() {
         return system;
+    }
+
+    /**
+     * Entries for another feature's change, which create a topic or set its queues and permission. Call
+     * under the lock of the journal.
+     */
+    public List<StateEntry> entriesForQueues(TopicConfig wanted) {
+        return topics.entriesForQueues(wanted);
+    }
+
+    /** Answers when all changes so far are confirmed, and known to the name servers. */
+    public void answerWhenRegistered(Reply reply) {
+        topics.answerWhenRegistered(reply);
     }
 
     /** Lets a feature forget what it knows about a deleted topic. */

@@ -1,6 +1,7 @@
 package io.apogeemq.broker.topic;
 
 import io.apogeemq.broker.state.Confirmations;
+import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.QueuePermission;
@@ -110,6 +111,24 @@ public final class TopicProcessor {
         confirmations.requireReplicas();
         topics.createOrUpdateAll(wanted);
         log.info("topics set by an administrator count={}", wanted.size());
+        answerWhenRegistered(confirmations.confirm(), reply);
+    }
+
+    /** See {@link TopicFeature#entriesForQueues}. */
+    List<StateEntry> entriesForQueues(TopicConfig wanted) {
+        Optional<TopicConfig> present = topics.find(wanted.topicName());
+        TopicConfig changed =
+                present.orElse(wanted)
+                        .withQueueNums(wanted.readQueueNums(), wanted.writeQueueNums())
+                        .withPerm(wanted.perm());
+        Map<String, String> attributes = new TreeMap<>();
+        if (present.isEmpty()) {
+            wanted.attributes().forEach((name, value) -> attributes.put("+" + name, value));
+        }
+        return topics.entriesFor(List.of(checked(changed, attributes)));
+    }
+
+    void answerWhenRegistered(Reply reply) {
         answerWhenRegistered(confirmations.confirm(), reply);
     }
 

@@ -1,0 +1,123 @@
+package io.apogeemq.remoting.protocol.growth;
+
+import static java.util.Objects.requireNonNull;
+
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireJson;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A change in several steps, and how far it is. Each of its brokers keeps a copy, at most one for a
+ * topic and one for the broker itself.
+ *
+ * @param command the command of mqadmin that gives steps and notes their meaning
+ * @param topic or {@link #WHOLE_BROKER}
+ * @param id tells it from earlier plans: the time when it began
+ * @param brokers names of those that take part, in the order in which they record a step
+ * @param step number of steps that are recorded
+ * @param intake what a plan for the whole broker does to sends
+ * @param notes what later steps must know
+ * @param recordedMillis store time of the last step, set by the broker
+ */
+public record GrowthPlan(
+        String command,
+        String topic,
+        long id,
+        List<String> brokers,
+        int step,
+        Intake intake,
+        Map<String, String> notes,
+        long recordedMillis)
+        implements JsonBody {
+
+    public static final String WHOLE_BROKER = "";
+
+    /** Whether a broker gets new messages. */
+    public enum Intake {
+        OPEN,
+        /** Read-only in the routes, but sends are still accepted. */
+        UNLISTED,
+        CLOSED
+    }
+
+    public GrowthPlan {
+        requireNonNull(command, "command");
+        requireNonNull(topic, "topic");
+        requireNonNull(intake, "intake");
+        brokers = List.copyOf(brokers);
+        notes = Collections.unmodifiableMap(new TreeMap<>(notes));
+    }
+
+    /** A plan before its first step. */
+    public static GrowthPlan of(String command, String topic, long id, List<String> brokers) {
+        return new GrowthPlan(command, topic, id, brokers, 0, Intake.OPEN, Map.of(), 0);
+    }
+
+    /** Empty if there is no such note. */
+    public String note(String name) {
+        return notes.getOrDefault(name, "");
+    }
+
+    public GrowthPlan withNote(String name, String value) {
+        Map<String, String> more = new TreeMap<>(notes);
+        more.put(name, value);
+        return new GrowthPlan(command, topic, id, brokers, step, intake, more, recordedMillis);
+    }
+
+    public GrowthPlan withStep(int number) {
+        return new GrowthPlan(command, topic, id, brokers, number, intake, notes, recordedMillis);
+    }
+
+    public GrowthPlan withIntake(Intake wanted) {
+        return new GrowthPlan(command, topic, id, brokers, step, wanted, notes, recordedMillis);
+    }
+
+    public GrowthPlan recordedAt(long millis) {
+        return new GrowthPlan(command, topic, id, brokers, step, intake, notes, millis);
+    }
+
+    public static GrowthPlan fromJson(byte[] body) {
+        return read(WireJson.object(body));
+    }
+
+    public static GrowthPlan read(JsonObject in) {
+        return new GrowthPlan(
+                in.requireString("command"),
+                in.stringOr("topic", WHOLE_BROKER),
+                in.requireLong("id"),
+                in.arrayOrEmpty("brokers").toStrings(),
+                in.requireInt("step"),
+                intake(in.stringOr("intake", Intake.OPEN.name())),
+                in.objectOrEmpty("notes").toTexts(),
+                in.longOr("recordedMillis", 0));
+    }
+
+    /** A value of a later release refuses no send. */
+    private static Intake intake(String name) {
+        for (Intake known : Intake.values()) {
+            if (known.name().equals(name)) {
+                return known;
+            }
+        }
+        return Intake.UNLISTED;
+    }
+
+    @Override
+    public void write(JsonOut out) {
+        out.beginObject()
+                .strings("brokers", brokers)
+                .member("command", command)
+                .member("id", id)
+                .member("intake", intake.name())
+                .texts("notes", notes)
+                .member("recordedMillis", recordedMillis)
+                .member("step", step)
+                .member("topic", topic)
+                .endObject();
+    }
+}

@@ -1,0 +1,49 @@
+package io.apogeemq.remoting.protocol.growth;
+
+import static java.util.Objects.requireNonNull;
+
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireJson;
+import java.util.List;
+
+/**
+ * Body of the reply to GET_PENDING_WORK (30072).
+ *
+ * @param sends messages of all topics that the broker has taken since its start
+ * @param delayed messages in delay levels, and timers from the requested offset on; may be too high
+ * @param timersFrom queue offset in the timer topic; LIST_TIMERS knows all timers before it
+ * @param topics by name, without system topics
+ * @param continueAfter for the next request; empty if these were the last topics
+ */
+public record PendingWork(
+        long sends, long delayed, long timersFrom, List<TopicWork> topics, String continueAfter)
+        implements JsonBody {
+
+    public PendingWork {
+        topics = List.copyOf(topics);
+        requireNonNull(continueAfter, "continueAfter");
+    }
+
+    public static PendingWork fromJson(byte[] body) {
+        JsonObject in = WireJson.object(body);
+        return new PendingWork(
+                in.requireLong("sends"),
+                in.requireLong("delayed"),
+                in.requireLong("timersFrom"),
+                in.arrayOrEmpty("topics").toObjects(TopicWork::read),
+                in.stringOr("continueAfter", ""));
+    }
+
+    @Override
+    public void write(JsonOut out) {
+        out.beginObject()
+                .member("continueAfter", continueAfter)
+                .member("delayed", delayed)
+                .member("sends", sends)
+                .member("timersFrom", timersFrom)
+                .objects("topics", topics)
+                .endObject();
+    }
+}
