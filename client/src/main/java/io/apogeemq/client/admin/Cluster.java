@@ -94,6 +94,29 @@ public final class Cluster {
         return brokers().stream().filter(BrokerNode::isMaster).toList();
     }
 
+    /**
+     * The master of a broker name.
+     *
+     * @throws NotFoundException if it has none now
+     */
+    public BrokerNode master(String brokerName) {
+        List<BrokerNode> masters = masters();
+        return masters.stream()
+                .filter(master -> master.brokerName().equals(brokerName))
+                .findAny()
+                .orElseThrow(
+                        () ->
+                                new NotFoundException(
+                                        "broker '"
+                                                + brokerName
+                                                + "' is down, or has no master; the NameServers"
+                                                + " know masters of "
+                                                + listed(
+                                                        masters.stream()
+                                                                .map(BrokerNode::brokerName)
+                                                                .toList())));
+    }
+
     /** The broker registered with this address, if any. */
     public Optional<BrokerNode> brokerAt(String address) {
         return brokers().stream().filter(broker -> broker.address().equals(address)).findFirst();

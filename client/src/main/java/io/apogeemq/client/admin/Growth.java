@@ -1,6 +1,138 @@
 package io.apogeemq.client.admin;
 
-/** The recorded steps by which topics and brokers grow and shrink. Threads and errors: see {@link AdminClient}. */
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.growth.GrowthPlan;
+import io.apogeemq.remoting.protocol.growth.GrowthPlanList;
+import io.apogeemq.remoting.protocol.growth.GrowthStep;
+import io.apogeemq.remoting.protocol.growth.PendingWork;
+import io.apogeemq.remoting.protocol.growth.PendingWorkRequestHeader;
+import io.apogeemq.remoting.protocol.growth.TopicWork;
+import io.apogeemq.remoting.protocol.timer.WaitingTimerList;
+import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The recorded steps by which topics and brokers grow and shrink, and the work that those steps wait
+ * for. Only ApogeeMQ's brokers know these requests. Threads and errors: see {@link AdminClient}.
+ */
 public final class Growth {
-    Growth(AdminCalls calls, Cluster cluster, Topics topics, Groups groups) {}
+    private static final String AFTER_ALL_TOPICS = "~";
+    private static final int PAGE = 1000;
+
+    /**
+     * Messages that a broker has accepted, and has yet to put into their topic. A number is 0 only if
+     * there are none; any other is an estimate.
+     *
+     * @param delayed includes retries
+     */
+    public record Undelivered(long delayed, long transactions) {}
+
+    private final AdminCalls calls;
+    private final Timers timers;
+    private final Transactions transactions;
+
+    Growth(AdminCalls calls, Cluster cluster, Topics topics, Groups groups) {
+        this.calls = calls;
+        this.timers = new Timers(calls);
+        this.transactions = new Transactions(calls);
+    }
+
+    /** The plans in which a broker takes part. Slaves answer too. */
+    public List<GrowthPlan> plans(String brokerAddress) {
+        var request = RemotingCommand.request(RequestCode.GET_GROWTH_PLANS, CommandHeader.EMPTY);
+        return GrowthPlanList.fromJson(
+                        calls.ask("the plans of growth", brokerAddress, request).body())
+                .plans();
+    }
+
+    /**
+     * Records a step, and waits until it is confirmed and in the routes. Can be repeated.
+     *
+     * @return a warning for the operator; usually empty
+     */
+    public String record(String masterAddress, GrowthStep step) {
+        var request =
+                RemotingCommand.request(
+                        RequestCode.RECORD_GROWTH_STEP, CommandHeader.EMPTY, step.toJson());
+        return calls.ask("a step of " + step.plan().command(), masterAddress, request).remark();
+    }
+
+    /** Empty if the broker does not have the topic, or it is a system topic. */
+    public Optional<TopicWork> topic(String masterAddress, String topic) {
+        return ask(masterAddress, topic, "", PendingWorkRequestHeader.NO_DELAYED).topics().stream()
+                .findFirst();
+    }
+
+    /** All topics of a broker but the system topics, by name. */
+    public List<TopicWork> topics(String masterAddress) {
+        List<TopicWork> all = new ArrayList<>();
+        String after = "";
+        do {
+            PendingWork part = ask(masterAddress, "", after, PendingWorkRequestHeader.NO_DELAYED);
+            all.addAll(part.topics());
+            after = part.continueAfter();
+        } while (!after.isEmpty());
+        return all;
+    }
+
+    /** Number of messages that a broker has taken since its start. */
+    public long sends(String masterAddress) {
+        return counters(masterAddress, "", PendingWorkRequestHeader.NO_DELAYED).sends();
+    }
+
+    /**
+     * Call before asking for the ends of the queues: a message that is delivered meanwhile is then
+     * counted there.
+     *
+     * @param topic empty: all
+     */
+    public Undelivered undelivered(String masterAddress, String topic) {
+        long open = openTransactions(masterAddress, topic);
+        // A timer that is put off while the list is read comes back behind this offset.
+        long timersFrom =
+                counters(masterAddress, topic, PendingWorkRequestHeader.NO_DELAYED).timersFrom();
+        long listed = listedTimers(masterAddress, topic);
+        return new Undelivered(listed + counters(masterAddress, topic, timersFrom).delayed(), open);
+    }
+
+    private long openTransactions(String address, String topic) {
+        if (topic.isEmpty()) {
+            return transactions.open(address, 0, 1).open();
+        }
+        long found = 0;
+        long next = 0;
+        while (found == 0 && next != OpenTransactionList.END) {
+            OpenTransactionList part = transactions.open(address, next, PAGE);
+            found = part.transactions().stream().filter(it -> it.topic().equals(topic)).count();
+            next = part.nextOffset();
+        }
+        return found;
+    }
+
+    /** The list leaves out what is recalled, or meant for a deleted topic. */
+    private long listedTimers(String address, String topic) {
+        long next = 0;
+        while (next != WaitingTimerList.END) {
+            WaitingTimerList part = timers.waiting(address, topic, next, PAGE);
+            if (!part.timers().isEmpty()) {
+                return Math.max(part.timers().size(), topic.isEmpty() ? part.waiting() : 0);
+            }
+            next = part.nextSecond();
+        }
+        return 0;
+    }
+
+    private PendingWork counters(String address, String topic, long timersFrom) {
+        return ask(address, topic, AFTER_ALL_TOPICS, timersFrom);
+    }
+
+    private PendingWork ask(String address, String topic, String after, long timersFrom) {
+        var header = new PendingWorkRequestHeader(topic, after, timersFrom);
+        var request = RemotingCommand.request(RequestCode.GET_PENDING_WORK, header);
+        return PendingWork.fromJson(calls.ask("the pending work", address, request).body());
+    }
 }

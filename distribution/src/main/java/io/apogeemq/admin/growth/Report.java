@@ -96,10 +96,21 @@ public final class Report {
         }
     }
 
+    /** Does work that can be repeated, and repeats it as {@link #await} does if a request fails. */
+    public void retrying(Runnable work) {
+        await(
+                () -> {
+                    work.run();
+                    return Remaining.NOTHING;
+                });
+    }
+
     /** Gives clients time to fetch a route, which no server can observe. */
     public void awaitRoutes(Duration routeWait) {
-        say("  waiting " + TimeLeft.words(routeWait) + " for clients to fetch the route");
-        sleep(routeWait);
+        if (!routeWait.isZero()) {
+            say("  waiting " + TimeLeft.words(routeWait) + " for clients to fetch the route");
+            sleep(routeWait);
+        }
     }
 
     /**
@@ -129,7 +140,7 @@ public final class Report {
         end("planned", "Dry run: nothing was changed.");
     }
 
-    private static void sleep(Duration time) {
+    static void sleep(Duration time) {
         Deadline end = Deadline.after(time, Clock.SYSTEM);
         while (!end.hasPassed()) {
             if (Thread.currentThread().isInterrupted()) {

@@ -1,0 +1,101 @@
+package io.apogeemq.admin.growth;
+
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.client.admin.Cluster;
+import io.apogeemq.remoting.protocol.growth.GrowthPlan;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.commons.cli.Options;
+
+/** The command line of a {@link Drain}, and the checks before it begins. */
+final class BrokerDrain {
+    private static final String NAME = "brokerDrain";
+
+    private BrokerDrain() {}
+
+    static Command command() {
+        return new Command(
+                Subject.SCALING,
+                NAME,
+                "let consumers empty a broker, so that it can be stopped for good",
+                new Options()
+                        .addOption(OptionTexts.required("b", "brokerName", "name of the broker"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "to",
+                                        "name of the broker that gets its dead letters, and the topics that are nowhere else (default: the one with the fewest topics)"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "ignoreGroup",
+                                        "don't wait for these groups, separated by commas"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "ignoreTopic",
+                                        "don't wait until these topics are consumed, separated by commas"))
+                        .addOption(PlanOptions.rateOption())
+                        .addOption(PlanOptions.routeWaitOption())
+                        .addOptions(PlanOptions.modes("let the broker take messages again")),
+                List.of(
+                        "-b broker-a --dryRun",
+                        "-b broker-a --to broker-c --ignoreGroup retired",
+                        "-b broker-a --status"),
+                BrokerDrain::run);
+    }
+
+    private static void run(Invocation call) {
+        String drained = call.arguments().require("brokerName");
+        String goal = call.arguments().text("to").map(broker -> "--to " + broker).orElse("");
+        Session session = Session.of(call);
+        new PlanCommand(session, NAME, GrowthPlan.WHOLE_BROKER, goal)
+                .run(
+                        List.of(drained),
+                        () -> plan(session, drained),
+                        recorded -> new Drain(session, recorded));
+    }
+
+    private static GrowthPlan plan(Session session, String drained) {
+        Brokers brokers = session.brokers();
+        for (GrowthPlan other : brokers.plans(drained)) {
+            if (!SoleTopics.isOfDrain(other, drained)) {
+                throw new CommandFailed(
+                        "broker '%s' takes part in 'mqadmin %s -t %s': complete or stop that first"
+                                .formatted(drained, other.command(), other.topic()));
+            }
+        }
+        String target = session.arguments().text("to").orElseGet(() -> emptiest(brokers, drained));
+        if (target.equals(drained)) {
+            throw new CommandFailed("--to must name another broker than the one that is drained");
+        }
+        brokers.requireAbleToRecord(List.of(drained, target));
+        brokers.requireFit(target);
+        int sole = new SoleTopics(session, drained, target).expansions().size();
+        session.report().say("Topics that are nowhere else: " + sole);
+        return GrowthPlan.of(
+                        NAME, GrowthPlan.WHOLE_BROKER, System.currentTimeMillis(), List.of(drained))
+                .withNote(Drain.TARGET, target);
+    }
+
+    private static String emptiest(Brokers brokers, String drained) {
+        Cluster cluster = brokers.admin().cluster();
+        Map<String, Integer> topics = new TreeMap<>();
+        for (BrokerNode master : cluster.masters(cluster.master(drained).cluster())) {
+            String name = master.brokerName();
+            if (!name.equals(drained) && brokers.unfitness(name).isEmpty()) {
+                topics.put(name, cluster.contents(master.address()).topics().size());
+            }
+        }
+        return topics.keySet().stream()
+                .min(Comparator.comparing(topics::get))
+                .orElseThrow(
+                        () ->
+                                new CommandFailed(
+                                        "no other broker of its cluster takes messages: start one, or name one of another cluster with --to"));
+    }
+}

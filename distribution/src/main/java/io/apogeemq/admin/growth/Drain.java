@@ -1,0 +1,241 @@
+package io.apogeemq.admin.growth;
+
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.error.ClientException;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
+import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
+import io.apogeemq.remoting.protocol.growth.GroupOffsets;
+import io.apogeemq.remoting.protocol.growth.GrowthPlan;
+import io.apogeemq.remoting.protocol.growth.GrowthPlan.Intake;
+import io.apogeemq.remoting.protocol.growth.TopicWork;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/**
+ * Empties a broker by letting consumers read it to the end, so that no send is refused. The plan stays
+ * behind its last step, and keeps the broker closed until {@code --stop}.
+ */
+final class Drain implements Operation {
+    static final String TARGET = "target"; // a note
+
+    private static final int UNLISTED = 2; // a step
+
+    private final Session session;
+    private final Brokers brokers;
+    private final AdminClient admin;
+    private final RecordedPlan recorded;
+    private final String drained;
+    private final String target;
+    private final SoleTopics soleTopics;
+    private final String jobPrefix;
+
+    Drain(Session session, RecordedPlan recorded) {
+        this.session = session;
+        this.brokers = session.brokers();
+        this.admin = brokers.admin();
+        this.recorded = recorded;
+        this.drained = recorded.plan().brokers().get(0);
+        this.target = recorded.plan().note(TARGET);
+        this.soleTopics = new SoleTopics(session, drained, target);
+        this.jobPrefix = "drain:" + recorded.plan().id() + ":";
+    }
+
+    @Override
+    public Plan describe() {
+        return new Plan(
+                "drain broker '" + drained + "'",
+                steps().stream().map(Step::words).toList(),
+                List.of(
+                        "producers turn to the other brokers; no send is refused",
+                        "keys move to other queues, so their order is lost",
+                        "consumed messages are not kept (see topicMove)",
+                        "broadcasting consumers are not waited for"));
+    }
+
+    private List<Step> steps() {
+        return List.of(
+                Step.of("keep new topics and queues of other plans away from it", plan -> plan),
+                Step.of(
+                        "expand the topics that are nowhere else to '%s', then register it as read-only"
+                                .formatted(target),
+                        this::unlist),
+                Step.of(
+                        "wait " + session.routeWaitWords() + " for routes, and until sends cease",
+                        Step.after(this::awaitProducers)),
+                Step.of(
+                        "wait until all is consumed and no delayed message, retry or transaction waits, then close it for writing",
+                        this::close),
+                Step.of(
+                        "check again, and copy its dead letters to '" + target + "'",
+                        Step.after(this::empty)));
+    }
+
+    @Override
+    public Remaining waitingFor() {
+        return recorded.plan().step() < UNLISTED
+                ? Remaining.NOTHING
+                : Remaining.of(List.of(arrivingSends(), pendingWork()));
+    }
+
+    @Override
+    public Outcome run() {
+        List<Step> steps = steps();
+        boolean wasDone = recorded.plan().step() == steps.size();
+        recorded.advance(steps, steps.size(), session.report()::step);
+        if (wasDone) {
+            recorded.await(this::pendingWork); // a group may have been reset since
+        }
+        discardJobs();
+        return new Outcome(
+                "done", "Broker '" + drained + "' is drained, and safe to stop." + givenUpWords());
+    }
+
+    @Override
+    public Outcome stop() {
+        soleTopics.stop();
+        try {
+            discardJobs();
+        } catch (ClientException e) {
+            session.report().say("warning: copy jobs may be left on the target: " + e.getMessage());
+        }
+        recorded.end(drained, Optional::empty);
+        return new Outcome("stopped", "Stopped. Broker '" + drained + "' takes messages again.");
+    }
+
+    // ---- the steps
+
+    private GrowthPlan unlist(GrowthPlan plan) {
+        soleTopics.expand();
+        return plan.withIntake(Intake.UNLISTED);
+    }
+
+    private void awaitProducers() {
+        soleTopics.expand(); // a send may have created one until now
+        session.awaitRoutes();
+        recorded.await(this::arrivingSends);
+    }
+
+    private Remaining arrivingSends() {
+        long before = brokers.ask(drained, admin.growth()::sends);
+        session.awaitSends();
+        // The counter begins anew at a restart.
+        long sends = Math.abs(brokers.ask(drained, admin.growth()::sends) - before);
+        return new Remaining(
+                sends, "producers with an old route or a fixed queue still send to it");
+    }
+
+    private GrowthPlan close(GrowthPlan plan) {
+        recorded.await(this::pendingWork);
+        return plan.withIntake(Intake.CLOSED);
+    }
+
+    /** A late send or a retry may have slipped in before the broker was closed. None can now. */
+    private void empty() {
+        session.awaitSends();
+        soleTopics.expand();
+        recorded.await(this::pendingWork);
+        for (TopicWork work : brokers.ask(drained, admin.growth()::topics)) {
+            if (TopicName.isDeadLetter(work.topic()) && work.messages() > 0) {
+                copyDeadLetters(work);
+            }
+        }
+    }
+
+    private Remaining pendingWork() {
+        List<Remaining> parts = new ArrayList<>(List.of(brokers.undelivered(drained, "")));
+        Set<String> ignored = session.names("ignoreTopic");
+        List<TopicWork> topics =
+                brokers.ask(drained, admin.growth()::topics).stream()
+                        .filter(it -> it.messages() > 0 && !ignored.contains(it.topic()))
+                        .filter(it -> !TopicName.isDeadLetter(it.topic()))
+                        .toList();
+        for (TopicWork work : topics) {
+            parts.add(unread(work, work.groups().stream().map(GroupOffsets::group).toList()));
+        }
+        if (Remaining.of(parts).isNothing()) {
+            // A group that is offline may be known to the topic's other brokers only.
+            topics.forEach(work -> parts.add(unread(work, admin.topics().groups(work.topic()))));
+        }
+        return Remaining.of(parts);
+    }
+
+    private Remaining unread(TopicWork work, Collection<String> known) {
+        Set<String> groups = new TreeSet<>(known);
+        GroupName.ofRetryOrDeadLetterTopic(work.topic()).ifPresent(groups::add);
+        if (groups.isEmpty() && work.broadcasting().isEmpty()) {
+            return new Remaining(
+                    work.messages(),
+                    "no group has consumed the %d messages of '%s' (see topicMove and --ignoreTopic)"
+                            .formatted(work.messages(), work.topic()));
+        }
+        work.broadcasting().forEach(groups::remove);
+        groups.removeAll(session.names("ignoreGroup"));
+        return Remaining.of(
+                groups.stream()
+                        .map(
+                                group ->
+                                        Remaining.unread(
+                                                group,
+                                                work.topic(),
+                                                work.unread(work.offsetsOf(group), work.ends())))
+                        .toList());
+    }
+
+    /** The job is kept until the step is recorded, so that a repeated step copies nothing twice. */
+    private void copyDeadLetters(TopicWork letters) {
+        String topic = letters.topic();
+        var copying = new Copying(session, target, jobPrefix + topic);
+        if (copying.find().isEmpty()) {
+            brokers.requireFit(target);
+            brokers.copyGroups(
+                    GroupName.ofRetryOrDeadLetterTopic(topic).stream().toList(), drained, target);
+            if (brokers.findTopic(target, topic).isEmpty()) {
+                brokers.tell(target, address -> admin.topics().update(address, letters.config()));
+            }
+        }
+        List<CopyRange> ranges =
+                IntStream.range(0, letters.ends().size())
+                        .mapToObj(id -> new CopyRange(id, 0, letters.ends().get(id)))
+                        .toList();
+        int rate = session.options().rate();
+        copying.start(new CopyOrder(copying.name(), drained, topic, topic, true, ranges, rate));
+        recorded.await(copying::incomplete);
+        session.report()
+                .say("  " + copying.status().copied() + " messages of '" + topic + "' copied");
+    }
+
+    private void discardJobs() {
+        for (CopyStatus job : brokers.ask(target, admin.copyJobs()::list)) {
+            if (job.order().name().startsWith(jobPrefix)) {
+                new Copying(session, target, job.order().name()).discard();
+            }
+        }
+    }
+
+    private String givenUpWords() {
+        long givenUp =
+                brokers.ask(
+                        drained,
+                        address ->
+                                admin
+                                        .cluster()
+                                        .contents(address)
+                                        .queues(TopicName.TRANSACTION_CHECK_EXHAUSTED)
+                                        .values()
+                                        .stream()
+                                        .mapToLong(it -> it.maxOffset() - it.minOffset())
+                                        .sum());
+        return givenUp == 0
+                ? ""
+                : " It keeps %d transactions that were given up, in %s."
+                        .formatted(givenUp, TopicName.TRANSACTION_CHECK_EXHAUSTED);
+    }
+}

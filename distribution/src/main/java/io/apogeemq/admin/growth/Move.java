@@ -1,0 +1,336 @@
+package io.apogeemq.admin.growth;
+
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Deadline;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
+import io.apogeemq.remoting.protocol.copyjob.QueueProgress;
+import io.apogeemq.remoting.protocol.growth.GroupOffsets;
+import io.apogeemq.remoting.protocol.growth.GrowthPlan;
+import io.apogeemq.remoting.protocol.growth.TopicChange;
+import io.apogeemq.remoting.protocol.growth.TopicWork;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * Moves the queues of a topic from one broker to another, with their messages and the groups' offsets.
+ *
+ * <pre>
+ * after step   source   target       the copy job
+ *   1, 2       open     closed       none yet
+ *   3          closed   closed       has nearly caught up
+ *   4          closed   writable     has copied all; --stop is too late
+ *   5          closed   open         copies what is still delivered at the source
+ *   6          deleted  open         is complete
+ * </pre>
+ *
+ * The source records each step first. So while it has not recorded step 4, no send can have reached
+ * the target.
+ */
+final class Move implements Operation {
+    // Names of notes. All but the first have a queue offset for each queue.
+    static final String PERM = "perm";
+    private static final String TARGET_BEGINS = "targetBegins"; // not 0 if it had the topic once
+    private static final String FIRST_COPIED = "firstCopied";
+    private static final String COPIED_BELOW = "copiedBelow";
+
+    // Steps
+    private static final int SOURCE_CLOSED = 3;
+    private static final int TARGET_WRITABLE = 4;
+    private static final int TARGET_OPEN = 5;
+
+    /** The source is closed when catching up takes no longer than this. */
+    private static final Duration SHORT_ROUND = Duration.ofSeconds(3);
+
+    private final Session session;
+    private final Brokers brokers;
+    private final RecordedPlan recorded;
+    private final String topic;
+    private final String source;
+    private final String target;
+    private final int perm;
+    private final Copying copying;
+
+    Move(Session session, RecordedPlan recorded) {
+        this.session = session;
+        this.brokers = session.brokers();
+        this.recorded = recorded;
+        GrowthPlan plan = recorded.plan();
+        this.topic = plan.topic();
+        this.source = plan.brokers().get(0);
+        this.target = plan.brokers().get(1);
+        this.perm = Integer.parseInt(plan.note(PERM));
+        this.copying = new Copying(session, target, "move:" + topic + ":" + plan.id());
+    }
+
+    @Override
+    public Plan describe() {
+        boolean isAlone = List.of(source, target).containsAll(brokers.namesInRoute(topic));
+        return new Plan(
+                "move topic '%s' from '%s' to '%s'".formatted(topic, source, target),
+                steps().stream().map(Step::words).toList(),
+                List.of(
+                        "sends to these queues are refused in step 4, and until a producer has the new route",
+                        "consumers pause in steps 4 and 5, and may get some messages again",
+                        isAlone
+                                ? "the messages of each queue stay in order"
+                                : "the topic is on other brokers too, so keys change queues and lose their order",
+                        "messages get new offsets and store times; offsets that clients keep themselves, as in broadcasting, are not translated"));
+    }
+
+    private List<Step> steps() {
+        return List.of(
+                new Step(
+                        "create the topic and its groups at the target, closed",
+                        plan -> plan,
+                        on(target, this::creation)),
+                Step.of("note where the queues of the target begin", this::noteTargetBegins),
+                new Step(
+                        "copy until nearly caught up, then close the source",
+                        Step.after(this::catchUp),
+                        on(source, () -> withPerm(source, 0))),
+                new Step(
+                        "copy the rest and compare counts, then open the target for writing",
+                        this::copyTail,
+                        on(target, () -> withPerm(target, perm & ~QueuePermission.READ))),
+                new Step(
+                        "wait %s for routes and until queue locks end, then set the groups' offsets and open the target for reading"
+                                .formatted(session.routeWaitWords()),
+                        Step.after(this::awaitConsumers),
+                        on(target, this::opening)),
+                Step.of(
+                        "with --finish: wait for delayed messages and transactions, then delete the topic at the source",
+                        Step.after(this::copyLateArrivals)));
+    }
+
+    private static Function<String, Optional<TopicChange>> on(
+            String changing, Supplier<TopicChange> change) {
+        return broker -> broker.equals(changing) ? Optional.of(change.get()) : Optional.empty();
+    }
+
+    @Override
+    public Remaining waitingFor() {
+        if (!recorded.isOn(source) || !recorded.isOn(target)) {
+            return Remaining.NOTHING;
+        }
+        int step = recorded.plan().step();
+        if (step == TARGET_WRITABLE) {
+            return heldLocks();
+        }
+        if (step == TARGET_OPEN) {
+            return lateArrivals();
+        }
+        return step <= SOURCE_CLOSED && copying.find().isPresent()
+                ? copying.behind(brokers.topic(source, topic))
+                : Remaining.NOTHING;
+    }
+
+    @Override
+    public Outcome run() {
+        List<Step> steps = steps();
+        if (!session.arguments().has("finish") && recorded.plan().step() < steps.size()) {
+            recorded.advance(steps, TARGET_OPEN, session.report()::step);
+            return new Outcome(
+                    "moved",
+                    "Topic '%s' is served by '%s'. 'mqadmin %s -t %s --finish' deletes it on '%s'."
+                            .formatted(topic, target, TopicMove.NAME, topic, source));
+        }
+        recorded.advance(steps, steps.size(), session.report()::step);
+        if (!recorded.isOn(target)) {
+            throw new CommandFailed(
+                    "the topic was deleted on '"
+                            + target
+                            + "'; --stop opens it at the source again");
+        }
+        copying.discard();
+        if (recorded.isOn(source)) {
+            delete(source); // which ends the plan there
+        }
+        recorded.end(target, Optional::empty);
+        return new Outcome(
+                "done",
+                "Topic '%s' is moved to '%s', and deleted on '%s'."
+                        .formatted(topic, target, source));
+    }
+
+    @Override
+    public Outcome stop() {
+        boolean mayHaveSends = recorded.plan().step() >= TARGET_WRITABLE;
+        if (mayHaveSends && recorded.isOn(source) && recorded.isOn(target)) {
+            throw new CommandFailed(
+                    "too late to stop, '%s' may have taken messages: complete the move with --finish, then move the topic back"
+                            .formatted(target));
+        }
+        if (!recorded.isOn(target)) {
+            // Its copy job can't do that any more.
+            brokers.tell(source, it -> brokers.admin().copyJobs().release(it, copying.name()));
+        }
+        recorded.end(source, () -> Optional.of(withPerm(source, perm)));
+        if (!recorded.isOn(target)) {
+            return new Outcome("stopped", "Stopped. Topic '" + topic + "' is open at the source.");
+        }
+        copying.discard();
+        if (mayHaveSends) {
+            recorded.end(target, () -> Optional.of(withPerm(target, perm)));
+            return new Outcome("stopped", "Stopped. Topic '" + topic + "' is open at the target.");
+        }
+        if (!brokers.namesInRoute(topic).contains(source)) {
+            recorded.end(target, Optional::empty);
+            return new Outcome(
+                    "stopped",
+                    "Stopped. The source is gone, so the copies stay, in closed queues.");
+        }
+        delete(target);
+        return new Outcome(
+                "stopped",
+                "Stopped. Topic '" + topic + "' is open at the source; the copies are deleted.");
+    }
+
+    // ---- the steps
+
+    /** Should the source be lost before step 5, these offsets make groups repeat rather than skip. */
+    private TopicChange creation() {
+        TopicWork work = brokers.topic(source, topic);
+        brokers.copyGroups(work, source, target);
+        List<Long> begins = Collections.nCopies(work.ends().size(), GroupOffsets.BEGIN_IF_NONE);
+        return new TopicChange(
+                work.config().withPerm(0),
+                work.groups().stream()
+                        .filter(GroupOffsets::hasAny)
+                        .map(it -> new GroupOffsets(it.group(), begins))
+                        .toList());
+    }
+
+    private GrowthPlan noteTargetBegins(GrowthPlan plan) {
+        return plan.withNote(TARGET_BEGINS, RecordedPlan.note(brokers.topic(target, topic).ends()));
+    }
+
+    private void catchUp() {
+        startCopying(session.options().rate());
+        Deadline round;
+        do {
+            round = Deadline.after(SHORT_ROUND, Clock.SYSTEM);
+            TopicWork now = brokers.topic(source, topic);
+            recorded.await(() -> copying.behind(now));
+        } while (round.hasPassed());
+    }
+
+    /** Without a limit of the rate: clients are waiting. */
+    private GrowthPlan copyTail(GrowthPlan plan) {
+        startCopying(CopyOrder.UNLIMITED);
+        session.awaitSends();
+        TopicWork closed = brokers.topic(source, topic);
+        recorded.await(() -> copying.behind(closed));
+        List<QueueProgress> queues =
+                copying.status().queues().stream()
+                        .sorted(Comparator.comparingInt(QueueProgress::queueId))
+                        .toList();
+        compareCounts(queues);
+        return plan.withNote(
+                        FIRST_COPIED,
+                        RecordedPlan.note(queues.stream().map(QueueProgress::firstOffset).toList()))
+                .withNote(
+                        COPIED_BELOW,
+                        RecordedPlan.note(queues.stream().map(QueueProgress::nextOffset).toList()));
+    }
+
+    private void startCopying(int rate) {
+        List<CopyRange> ranges =
+                IntStream.range(0, recorded.numbers(TARGET_BEGINS).size())
+                        .mapToObj(CopyRange::following)
+                        .toList();
+        copying.start(new CopyOrder(copying.name(), source, topic, topic, false, ranges, rate));
+    }
+
+    /** Offsets can be translated only if each message has exactly one copy. Delayed ones may still arrive. */
+    private void compareCounts(List<QueueProgress> queues) {
+        List<Long> begins = recorded.numbers(TARGET_BEGINS);
+        List<Long> targetEnds = brokers.topic(target, topic).ends();
+        List<Long> sourceEnds = brokers.topic(source, topic).ends();
+        for (QueueProgress queue : queues) {
+            int id = queue.queueId();
+            long passed = queue.nextOffset() - queue.firstOffset();
+            long stored = targetEnds.get(id) - begins.get(id);
+            if (queue.copied() != passed
+                    || stored < passed
+                    || stored > sourceEnds.get(id) - queue.firstOffset()) {
+                throw copying.failed(
+                        "has passed %d messages of queue %d and copied %d, and the target has %d; the topic is closed until --stop opens it at the source"
+                                .formatted(passed, id, queue.copied(), stored));
+            }
+        }
+    }
+
+    private void awaitConsumers() {
+        session.awaitRoutes();
+        recorded.await(this::heldLocks);
+    }
+
+    /** An orderly consumer with a lock may still be at work on messages that it has fetched. */
+    private Remaining heldLocks() {
+        return Remaining.of(
+                brokers.topic(source, topic).locking().stream()
+                        .map(it -> new Remaining(1, "group '" + it + "' holds queue locks"))
+                        .toList());
+    }
+
+    private TopicChange opening() {
+        TopicWork work = brokers.topic(source, topic);
+        brokers.copyGroups(work, source, target);
+        return new TopicChange(
+                work.config().withPerm(perm),
+                work.groups().stream().filter(GroupOffsets::hasAny).map(this::translate).toList());
+    }
+
+    /** Behind what was copied in step 4, copies are mixed with new sends: no offset may point there. */
+    private GroupOffsets translate(GroupOffsets atSource) {
+        List<Long> begins = recorded.numbers(TARGET_BEGINS);
+        List<Long> firsts = recorded.numbers(FIRST_COPIED);
+        List<Long> ends = recorded.numbers(COPIED_BELOW);
+        List<Long> offsets = new ArrayList<>();
+        for (int id = 0; id < begins.size(); id++) {
+            long consumed = Math.min(atSource.offset(id), ends.get(id)) - firsts.get(id);
+            offsets.add(begins.get(id) + Math.max(0, consumed));
+        }
+        return new GroupOffsets(atSource.group(), offsets);
+    }
+
+    private void copyLateArrivals() {
+        if (copying.find().isPresent()) {
+            startCopying(CopyOrder.UNLIMITED); // in case it has halted
+        }
+        recorded.await(this::lateArrivals);
+        copying.finish();
+        recorded.await(copying::incomplete);
+    }
+
+    private Remaining lateArrivals() {
+        Remaining undelivered = brokers.undelivered(source, topic);
+        return Remaining.of(List.of(undelivered, copying.behind(brokers.topic(source, topic))));
+    }
+
+    private TopicChange withPerm(String broker, int wanted) {
+        TopicConfig config = brokers.topic(broker, topic).config();
+        return TopicChange.of(config.withPerm(wanted));
+    }
+
+    private void delete(String broker) {
+        session.report()
+                .retrying(
+                        () ->
+                                brokers.tell(
+                                        broker,
+                                        address ->
+                                                brokers.admin().topics().delete(address, topic)));
+    }
+}

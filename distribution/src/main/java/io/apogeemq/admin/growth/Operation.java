@@ -1,0 +1,19 @@
+package io.apogeemq.admin.growth;
+
+/** A change in recorded steps. All that it must remember is in its {@link RecordedPlan}. */
+interface Operation {
+
+    /** The state for scripts, and a sentence for the operator. */
+    record Outcome(String state, String summary) {}
+
+    Plan describe();
+
+    /** What the next step waits for now. */
+    Remaining waitingFor();
+
+    /** Runs the steps that remain. */
+    Outcome run();
+
+    /** Ends the plan so that no message is left where nobody reads it. */
+    Outcome stop();
+}

@@ -1,0 +1,127 @@
+package io.apogeemq.admin.growth;
+
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.growth.Operation.Outcome;
+import io.apogeemq.admin.growth.PlanOptions.Mode;
+import io.apogeemq.admin.output.TimeText;
+import io.apogeemq.client.error.ClientException;
+import io.apogeemq.remoting.protocol.growth.GrowthPlan;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.commons.cli.Option;
+
+/**
+ * What the commands with recorded steps do alike: find the plan that is under way or check a new one,
+ * and then run, show or stop it.
+ *
+ * @param name of the command
+ * @param topic or {@link GrowthPlan#WHOLE_BROKER}
+ * @param goal the options that say what is to be done, as text; empty if none is given
+ */
+record PlanCommand(Session session, String name, String topic, String goal) {
+    private static final String GOAL = "goal";
+
+    static Option forceOption() {
+        return OptionTexts.flag(null, "force", "with --stop: also if a broker of the plan is gone");
+    }
+
+    /**
+     * @param candidates brokers that have the plan if there is one
+     * @param newPlan checks that the goal can be reached, and changes nothing
+     */
+    void run(
+            Collection<String> candidates,
+            Supplier<GrowthPlan> newPlan,
+            Function<RecordedPlan, Operation> operationOf) {
+        Mode mode = session.options().mode();
+        Report report = session.report();
+        boolean isForced = session.arguments().has("force");
+        if (isForced && mode != Mode.STOP) {
+            throw new UsageProblem("--force goes with --stop only");
+        }
+        Optional<GrowthPlan> found = find(candidates, isForced);
+        if (found.isEmpty() && (mode == Mode.STATUS || mode == Mode.STOP)) {
+            report.end("none", "No " + name + " is under way.");
+            return;
+        }
+        RecordedPlan recorded =
+                found.isPresent()
+                        ? RecordedPlan.load(session, found.get(), isForced)
+                        : new RecordedPlan(session, newPlan.get().withNote(GOAL, goal));
+        Operation operation = operationOf.apply(recorded);
+        if (mode == Mode.STOP) {
+            end(operation.stop());
+            return;
+        }
+        Plan plan = operation.describe();
+        report.show(plan);
+        if (mode == Mode.STATUS) {
+            showStatus(recorded.plan(), plan.steps(), operation.waitingFor());
+        } else if (mode == Mode.DRY_RUN) {
+            report.endDryRun();
+        } else {
+            found.ifPresent(
+                    it -> report.say("Continuing the plan of " + TimeText.seconds(it.id())));
+            end(operation.run());
+        }
+    }
+
+    private Optional<GrowthPlan> find(Collection<String> candidates, boolean skipsMissing) {
+        for (String broker : candidates) {
+            try {
+                Optional<GrowthPlan> found = session.brokers().plan(broker, topic);
+                if (found.isPresent()) {
+                    requireSameGoal(found.get());
+                    return found;
+                }
+            } catch (ClientException e) {
+                if (!skipsMissing) {
+                    throw e;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void requireSameGoal(GrowthPlan found) {
+        if (!found.command().equals(name) || (!goal.isEmpty() && !goal.equals(found.note(GOAL)))) {
+            throw new CommandFailed(
+                    "another plan is under way, 'mqadmin %s %s %s': run that again to complete it, or add --stop"
+                            .formatted(
+                                    found.command(),
+                                    topic.isEmpty()
+                                            ? "-b " + found.brokers().get(0)
+                                            : "-t " + topic,
+                                    found.note(GOAL)));
+        }
+    }
+
+    private void showStatus(GrowthPlan plan, List<String> steps, Remaining remaining) {
+        boolean isDone = plan.step() >= steps.size() && remaining.isNothing();
+        String summary =
+                "%d of %d steps are done, the last at %s. %s"
+                        .formatted(
+                                plan.step(),
+                                steps.size(),
+                                TimeText.seconds(plan.recordedMillis()),
+                                remaining.isNothing()
+                                        ? isDone ? "" : "The next needs the command to run."
+                                        : "Waiting: " + remaining.words() + ".");
+        session.report()
+                .end(
+                        isDone ? "done" : "running",
+                        summary.strip(),
+                        json ->
+                                json.member("remaining", remaining.count())
+                                        .member("stepsDone", plan.step()));
+    }
+
+    private void end(Outcome outcome) {
+        session.report().end(outcome.state(), outcome.summary());
+    }
+}

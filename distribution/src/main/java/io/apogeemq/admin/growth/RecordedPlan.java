@@ -1,0 +1,167 @@
+package io.apogeemq.admin.growth;
+
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.client.error.ClientException;
+import io.apogeemq.remoting.protocol.growth.GrowthPlan;
+import io.apogeemq.remoting.protocol.growth.GrowthStep;
+import io.apogeemq.remoting.protocol.growth.TopicChange;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * A plan as its brokers have recorded it. Each step is prepared once, and then recorded by one broker
+ * after the other. So the copy with the highest step has all notes, and a command that was interrupted
+ * continues with the brokers that are behind.
+ *
+ * <p>Threads: confined to the main thread.
+ */
+final class RecordedPlan {
+    private final Brokers brokers;
+    private final Report report;
+    private final Map<String, Integer> steps = new HashMap<>(); // by broker, if it has the plan
+    private GrowthPlan plan;
+
+    /** For a plan that no broker has yet. */
+    RecordedPlan(Session session, GrowthPlan plan) {
+        this.brokers = session.brokers();
+        this.report = session.report();
+        this.plan = plan;
+    }
+
+    /**
+     * Reads the copies of all brokers.
+     *
+     * @param skipsMissing whether a broker that is down counts as one without the plan
+     */
+    static RecordedPlan load(Session session, GrowthPlan found, boolean skipsMissing) {
+        var recorded = new RecordedPlan(session, found);
+        for (String broker : found.brokers()) {
+            try {
+                recorded.copyOn(broker).ifPresent(copy -> recorded.take(broker, copy));
+            } catch (ClientException e) {
+                if (!skipsMissing) {
+                    throw new CommandFailed(
+                            "%s. The plan needs broker '%s'; if that is gone for good, use --stop --force"
+                                    .formatted(e.getMessage(), broker));
+                }
+                session.report().say("warning: broker '" + broker + "' keeps its part of the plan");
+            }
+        }
+        return recorded;
+    }
+
+    private Optional<GrowthPlan> copyOn(String broker) {
+        return brokers.plan(broker, plan.topic()).filter(copy -> copy.id() == plan.id());
+    }
+
+    private void take(String broker, GrowthPlan copy) {
+        steps.merge(broker, copy.step(), Math::max);
+        if (copy.step() > plan.step()) {
+            plan = copy;
+        }
+    }
+
+    GrowthPlan plan() {
+        return plan;
+    }
+
+    boolean isOn(String broker) {
+        return steps.containsKey(broker);
+    }
+
+    int stepOn(String broker) {
+        return steps.getOrDefault(broker, 0);
+    }
+
+    /** Numbers as the text of a note. */
+    static String note(List<? extends Number> numbers) {
+        return numbers.stream().map(Object::toString).collect(Collectors.joining(","));
+    }
+
+    List<Long> numbers(String note) {
+        return Arrays.stream(plan.note(note).split(",", -1)).map(Long::valueOf).toList();
+    }
+
+    /**
+     * Goes on until all brokers have recorded the first {@code count} steps.
+     *
+     * @param announce takes the index of a step that begins
+     */
+    void advance(List<Step> all, int count, IntConsumer announce) {
+        // Those that lack the plan behind its last step have ended it already.
+        List<String> taking =
+                plan.brokers().stream().filter(it -> plan.step() < all.size() || isOn(it)).toList();
+        for (String broker : taking) {
+            if (plan.step() > 1 && !isOn(broker)) {
+                throw ended(broker);
+            }
+        }
+        // The last step is recorded again, which makes sure that it is confirmed and in the routes.
+        int first = taking.stream().mapToInt(this::stepOn).min().orElse(0);
+        for (int number = Math.max(1, first); number <= count; number++) {
+            Step step = all.get(number - 1);
+            if (number > plan.step()) {
+                announce.accept(number - 1);
+                report.retrying(
+                        () -> plan = step.preparation().apply(plan).withStep(plan.step() + 1));
+            }
+            if (taking.size() == plan.brokers().size() || number > first) {
+                GrowthPlan reached = plan.withStep(number);
+                taking.forEach(broker -> record(broker, reached, step));
+            }
+        }
+    }
+
+    private void record(String broker, GrowthPlan reached, Step step) {
+        boolean isNew = stepOn(broker) < reached.step();
+        report.retrying(
+                () -> send(broker, new GrowthStep(reached, step.change().apply(broker), false)));
+        take(broker, reached);
+        if (isNew && plan.brokers().size() > 1) {
+            report.say(
+                    "  broker '%s' has recorded step %d for topic '%s'"
+                            .formatted(broker, reached.step(), plan.topic()));
+        }
+    }
+
+    /** Like {@link Report#await}, but fails if somebody stops the plan meanwhile. */
+    void await(Supplier<Remaining> remaining) {
+        String first = plan.brokers().get(0);
+        report.await(
+                () -> {
+                    if (copyOn(first).isEmpty()) {
+                        throw ended(first);
+                    }
+                    return remaining.get();
+                });
+    }
+
+    /** Removes the plan from a broker. Refused if another mqadmin has taken it further there. */
+    void end(String broker, Supplier<Optional<TopicChange>> change) {
+        if (isOn(broker)) {
+            GrowthPlan seen = plan.withStep(stepOn(broker));
+            report.retrying(() -> send(broker, new GrowthStep(seen, change.get(), true)));
+            steps.remove(broker);
+        }
+    }
+
+    private void send(String broker, GrowthStep step) {
+        String warning =
+                brokers.ask(broker, address -> brokers.admin().growth().record(address, step));
+        if (!warning.isEmpty()) {
+            report.say("warning: broker '" + broker + "': " + warning);
+        }
+    }
+
+    private CommandFailed ended(String broker) {
+        return new CommandFailed(
+                "the plan was stopped on broker '%s', or its topic deleted there; --stop ends what is left of it"
+                        .formatted(broker));
+    }
+}

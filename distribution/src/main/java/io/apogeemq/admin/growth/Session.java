@@ -1,0 +1,50 @@
+package io.apogeemq.admin.growth;
+
+import io.apogeemq.admin.Arguments;
+import io.apogeemq.admin.Invocation;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** What an {@link Operation} uses during one run of mqadmin. */
+record Session(Brokers brokers, Report report, PlanOptions options, Arguments arguments) {
+    /** How long a send that has passed the broker's checks may take to be stored. */
+    private static final Duration SEND_TIME = Duration.ofSeconds(3);
+
+    static Session of(Invocation call) {
+        PlanOptions options = PlanOptions.read(call.arguments());
+        return new Session(new Brokers(call.admin()), new Report(call), options, call.arguments());
+    }
+
+    /** The values of an option, which may be repeated or separated by commas. */
+    SortedSet<String> names(String option) {
+        SortedSet<String> names = new TreeSet<>();
+        if (arguments.has(option)) {
+            for (String value : arguments.line().getOptionValues(option)) {
+                Arrays.stream(value.split(",", -1)).map(String::trim).forEach(names::add);
+            }
+        }
+        names.remove("");
+        return names;
+    }
+
+    Session withoutRouteWait() {
+        var hurried = new PlanOptions(options.mode(), options.rate(), Duration.ZERO);
+        return new Session(brokers, report, hurried, arguments);
+    }
+
+    String routeWaitWords() {
+        return TimeLeft.words(options.routeWait());
+    }
+
+    void awaitRoutes() {
+        report.awaitRoutes(options.routeWait());
+    }
+
+    /** Lets sends that are under way arrive. An operator who shortens the wait for routes shortens this too. */
+    void awaitSends() {
+        Duration routeWait = options.routeWait();
+        Report.sleep(routeWait.compareTo(SEND_TIME) < 0 ? routeWait.dividedBy(4) : SEND_TIME);
+    }
+}

@@ -1,0 +1,108 @@
+package io.apogeemq.admin.growth;
+
+import io.apogeemq.admin.Arguments;
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.client.admin.BrokerNode;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedSet;
+import java.util.StringJoiner;
+import org.apache.commons.cli.OptionGroup;
+import org.apache.commons.cli.Options;
+
+/** The command line of an {@link Expansion}. */
+final class TopicExpand {
+    static final String NAME = "topicExpand";
+
+    private static final int MAX_QUEUES = 1024;
+
+    private TopicExpand() {}
+
+    static Command command() {
+        OptionGroup where = new OptionGroup();
+        where.addOption(
+                OptionTexts.value(
+                        "b",
+                        "brokerName",
+                        "on these brokers, separated by commas (default: those that have the topic)"));
+        where.addOption(OptionTexts.value("c", "clusterName", "on every broker of this cluster"));
+        return new Command(
+                Subject.SCALING,
+                NAME,
+                "give a topic more queues or more brokers, so that no consumer skips a message",
+                new Options()
+                        .addOption(OptionTexts.required("t", "topic", "name of the topic"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "q",
+                                        "queues",
+                                        "number of queues on each of the brokers (default: as now)"))
+                        .addOptionGroup(where)
+                        .addOption(
+                                OptionTexts.flag(
+                                        null, "keepOrder", "keep the order of each key's messages"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "ignoreGroup",
+                                        "with --keepOrder: don't wait for these groups, separated by commas"))
+                        .addOption(PlanOptions.routeWaitOption())
+                        .addOptions(PlanOptions.modes("end the plan where it is"))
+                        .addOption(PlanCommand.forceOption()),
+                List.of(
+                        "-t orders -q 32",
+                        "-t orders -b broker-b,broker-c --dryRun",
+                        "-t orders -q 16 --keepOrder",
+                        "-t orders --status"),
+                TopicExpand::run);
+    }
+
+    private static void run(Invocation call) {
+        Arguments arguments = call.arguments();
+        String topic = arguments.require("topic");
+        OptionalInt queues =
+                arguments.has("queues")
+                        ? OptionalInt.of(arguments.intOr("queues", 0, 1, MAX_QUEUES))
+                        : OptionalInt.empty();
+        Session session = Session.of(call);
+        new PlanCommand(session, NAME, topic, goalText(session, queues))
+                .run(
+                        session.brokers().namesInRoute(topic),
+                        () ->
+                                goal(session, topic, queues)
+                                        .plan(session.brokers(), Optional.empty()),
+                        recorded -> new Expansion(session, recorded));
+    }
+
+    private static String goalText(Session session, OptionalInt queues) {
+        StringJoiner text = new StringJoiner(" ");
+        queues.ifPresent(count -> text.add("-q " + count));
+        if (session.arguments().has("brokerName")) {
+            text.add("-b " + String.join(",", session.names("brokerName")));
+        }
+        session.arguments().text("clusterName").ifPresent(cluster -> text.add("-c " + cluster));
+        if (session.arguments().has("keepOrder")) {
+            text.add("--keepOrder");
+        }
+        return text.toString();
+    }
+
+    private static ExpansionGoal goal(Session session, String topic, OptionalInt queues) {
+        Brokers brokers = session.brokers();
+        SortedSet<String> named = session.names("brokerName");
+        if (session.arguments().has("clusterName")) {
+            brokers.admin().cluster().brokers(session.arguments().require("clusterName")).stream()
+                    .map(BrokerNode::brokerName)
+                    .distinct()
+                    .filter(broker -> brokers.unfitness(broker).isEmpty())
+                    .forEach(named::add);
+        } else if (named.isEmpty() && queues.isEmpty()) {
+            throw new UsageProblem("say what the topic is to get: -q, -b or -c");
+        }
+        return new ExpansionGoal(topic, named, queues, session.arguments().has("keepOrder"));
+    }
+}

@@ -1,0 +1,95 @@
+package io.apogeemq.admin.growth;
+
+import io.apogeemq.admin.Arguments;
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.protocol.growth.GrowthPlan;
+import io.apogeemq.remoting.protocol.growth.TopicWork;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.StringJoiner;
+import org.apache.commons.cli.Options;
+
+/** The command line of a {@link Move}, and the checks before it begins. */
+final class TopicMove {
+    static final String NAME = "topicMove";
+
+    private TopicMove() {}
+
+    static Command command() {
+        return new Command(
+                Subject.SCALING,
+                NAME,
+                "move a topic to another broker, with its messages and the offsets of its groups",
+                new Options()
+                        .addOption(OptionTexts.required("t", "topic", "name of the topic"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "from",
+                                        "name of the broker that it leaves, if it is on several"))
+                        .addOption(OptionTexts.value("to", "name of a broker without the topic"))
+                        .addOption(
+                                OptionTexts.flag(
+                                        null,
+                                        "finish",
+                                        "in the end delete the topic at the source, once nothing waits there"))
+                        .addOption(PlanOptions.rateOption())
+                        .addOption(PlanOptions.routeWaitOption())
+                        .addOptions(
+                                PlanOptions.modes(
+                                        "open the source again and delete the copies, unless the target is open"))
+                        .addOption(PlanCommand.forceOption()),
+                List.of(
+                        "-t orders --to broker-b --dryRun",
+                        "-t orders --from broker-a --to broker-c --rate 50000",
+                        "-t orders --finish"),
+                TopicMove::run);
+    }
+
+    private static void run(Invocation call) {
+        Arguments arguments = call.arguments();
+        String topic = arguments.require("topic");
+        StringJoiner goal = new StringJoiner(" ");
+        arguments.text("from").ifPresent(broker -> goal.add("--from " + broker));
+        arguments.text("to").ifPresent(broker -> goal.add("--to " + broker));
+        Session session = Session.of(call);
+        new PlanCommand(session, NAME, topic, goal.toString())
+                .run(
+                        session.brokers().namesInRoute(topic),
+                        () -> plan(session, topic),
+                        recorded -> new Move(session, recorded));
+    }
+
+    private static GrowthPlan plan(Session session, String topic) {
+        if (!session.arguments().has("to")) {
+            throw new UsageProblem("no move of this topic is under way; --to begins one");
+        }
+        Brokers brokers = session.brokers();
+        String target = session.arguments().require("to");
+        SortedMap<String, TopicWork> placement = brokers.placement(topic);
+        if (!session.arguments().has("from") && placement.size() > 1) {
+            throw new UsageProblem(
+                    "the topic is on " + placement.keySet() + "; name one of them with --from");
+        }
+        String source = session.arguments().text("from").orElse(placement.firstKey());
+        brokers.requireAbleToRecord(List.of(source, target));
+        if (brokers.findTopic(target, topic).isPresent()) {
+            throw new CommandFailed(
+                    "broker '%s' has topic '%s' already, so offsets would mix; brokerDrain empties a broker without moving history"
+                            .formatted(target, topic));
+        }
+        TopicConfig config = brokers.topic(source, topic).config();
+        if ("BatchCQ".equals(config.attributes().get(TopicConfig.ATTRIBUTE_QUEUE_TYPE))) {
+            throw new CommandFailed(
+                    "topic '" + topic + "' has queue.type=BatchCQ, and can't be copied");
+        }
+        brokers.requireFit(target);
+        return GrowthPlan.of(NAME, topic, System.currentTimeMillis(), List.of(source, target))
+                .withNote(Move.PERM, Integer.toString(config.perm()));
+    }
+}

@@ -1,0 +1,139 @@
+package io.apogeemq.e2e.replication;
+
+import static io.apogeemq.e2e.replication.GrowingCluster.sorted;
+import static io.apogeemq.e2e.replication.GrowingCluster.to;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.client.error.ClientException;
+import io.apogeemq.client.producer.Producer;
+import io.apogeemq.client.producer.TransactionProducer;
+import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.message.Message;
+import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.e2e.Deadline;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code mqadmin brokerDrain}. */
+class BrokerDrainTest {
+    private static final String DRAIN = "brokerDrain -b a";
+    private static final MessageQueue ON_A = new MessageQueue("Orders", "a", 0);
+
+    @TempDir Path directory;
+    private GrowingCluster cluster;
+
+    @BeforeEach
+    void start() {
+        cluster = new GrowingCluster(directory);
+        cluster.start("a", "b");
+        cluster.createTopic("a", "Orders", 2);
+        cluster.consume("G", "Orders");
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void takesLateSendsUntilTheyAreConsumedAndStaysClosedUntilStopped() {
+        try (Producer withOldRoute = cluster.producer()) {
+            withOldRoute.send(message("early").build(), to(ON_A));
+            cluster.runUntil("Step 4", DRAIN);
+            withOldRoute.send(message("late").build(), to(ON_A));
+
+            assertEquals("a:R--:2/2 b:RW-:2/2", cluster.route("Orders"));
+            cluster.awaitStatus(DRAIN, "group 'G' has not consumed 2 messages of 'Orders'");
+            List<String> consumed = new ArrayList<>();
+            Deadline.await(
+                    () -> {
+                        consumed.addAll(cluster.consume("G", "Orders"));
+                        return consumed.equals(List.of("early", "late"));
+                    },
+                    consumed::toString);
+            assertTrue(cluster.run(DRAIN).contains("safe to stop"));
+            assertThrows(
+                    ClientException.class,
+                    () -> withOldRoute.send(message("refused").build(), to(ON_A)));
+        }
+
+        cluster.disturb("a");
+        cluster.createTopic("a", "New", 1);
+        assertEquals("a:R--:2/2 b:RW-:2/2", cluster.route("Orders"));
+        assertEquals("a:R--:1/1", cluster.route("New"));
+        cluster.assertRefused("topicExpand -t Orders -q 4 -b a", "is being drained");
+
+        cluster.run(DRAIN + " --stop");
+        assertEquals(4, cluster.send("Orders", 1).size());
+    }
+
+    @Test
+    void waitsForTimersLevelsAndTransactions() {
+        try (Producer producer = cluster.producer();
+                TransactionProducer transactions =
+                        TransactionProducer.builder()
+                                .sending(
+                                        Producer.builder()
+                                                .nameServers(cluster.nameServers())
+                                                .group("T"))
+                                .checker(half -> TransactionState.UNKNOWN)
+                                .build()) {
+            producer.send(message("timer").deliverAfter(Duration.ofHours(1)).build());
+            producer.send(message("level").delayLevel(2).build());
+            transactions.send(message("half").build(), id -> TransactionState.UNKNOWN);
+        }
+
+        cluster.runUntil("Step 4", DRAIN);
+
+        cluster.awaitStatus(DRAIN, "2 delayed messages or retries are not due yet");
+        cluster.awaitStatus(DRAIN, "1 transactions are open");
+    }
+
+    @Test
+    void waitsForTopicsThatNobodyReadsAndForGroupsThatOnlyOtherBrokersKnow() {
+        cluster.createTopic("a", "Audit", 1);
+        cluster.send("Audit", 3);
+        cluster.send("Orders", 1);
+        cluster.runUntil("Step 4", DRAIN);
+        cluster.consume("G", "Orders");
+        cluster.admin().cluster().contents(cluster.master("b")).commit("Far", "Orders", 0, 0);
+
+        cluster.awaitStatus(DRAIN, "no group has consumed the 3 messages of 'Audit'");
+        cluster.awaitStatus(DRAIN + " --ignoreTopic Audit", "group 'Far' has not consumed 2");
+        assertTrue(cluster.run(DRAIN + " --ignoreTopic Audit --ignoreGroup Far").contains("safe"));
+    }
+
+    @Test
+    void addsItsDeadLettersToThoseOfAnotherBroker() {
+        List<String> dead = cluster.makeDeadLetters(5, "a", "b");
+
+        cluster.run(DRAIN);
+        cluster.run(DRAIN);
+        cluster.admin().topics().delete(cluster.master("a"), GrowingCluster.DEAD_LETTERS);
+
+        assertEquals(dead, sorted(cluster.history(GrowingCluster.DEAD_LETTERS)));
+        assertEquals(List.of(), cluster.admin().copyJobs().list(cluster.master("b")));
+    }
+
+    @Test
+    void refusesToDrainTheLastBroker() {
+        cluster.run("brokerDrain -b b");
+
+        cluster.assertRefused(DRAIN, "no other broker of its cluster takes messages");
+        cluster.assertRefused(DRAIN + " --to b", "is being drained");
+        cluster.assertRefused(DRAIN + " --to a", "another broker");
+        assertEquals(List.of(), cluster.plans("a"));
+    }
+
+    private static Message.Builder message(String body) {
+        return Message.builder("Orders").body(body);
+    }
+}

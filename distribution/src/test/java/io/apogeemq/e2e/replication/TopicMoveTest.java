@@ -1,0 +1,142 @@
+package io.apogeemq.e2e.replication;
+
+import static io.apogeemq.e2e.replication.GrowingCluster.sorted;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.client.producer.Producer;
+import io.apogeemq.client.producer.TransactionProducer;
+import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.message.Message;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code mqadmin topicMove}. */
+class TopicMoveTest {
+    private static final String MOVE = "topicMove -t Orders --to b";
+
+    @TempDir Path directory;
+    private GrowingCluster cluster;
+
+    @BeforeEach
+    void start() {
+        cluster = new GrowingCluster(directory);
+        cluster.start("a", "b");
+        cluster.createTopic("a", "Orders", 2);
+        cluster.consume("G", "Orders");
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void movesHistoryAndOffsetsThereAndBack() {
+        cluster.send("Orders", 20);
+        cluster.consume("G", "Orders");
+        List<String> unread = cluster.send("Orders", 5);
+        List<String> history = cluster.history("Orders");
+
+        cluster.run(MOVE);
+        assertEquals("a:---:2/2 b:RW-:2/2", cluster.route("Orders"));
+        cluster.assertRefused("topicMove -t Orders --stop", "too late");
+        cluster.run("topicMove -t Orders --finish");
+        assertEquals("b:RW-:2/2", cluster.route("Orders"));
+        assertEquals(Map.of(0, 20L, 1, 20L), cluster.offsets("b", "G", "Orders"));
+        cluster.run("topicMove -t Orders --to a --finish");
+
+        assertEquals("a:RW-:2/2", cluster.route("Orders"));
+        assertEquals(history, cluster.history("Orders"));
+        assertEquals(unread, cluster.consume("G", "Orders"));
+        assertEquals(List.of(), cluster.plans("a"));
+        assertEquals(List.of(), cluster.admin().copyJobs().list(cluster.master("b")));
+    }
+
+    @Test
+    void aTransactionThatIsCommittedAfterTheMoveReachesTheTarget() {
+        List<String> status = new ArrayList<>();
+        try (TransactionProducer transactions =
+                TransactionProducer.builder()
+                        .sending(Producer.builder().nameServers(cluster.nameServers()).group("T"))
+                        .checker(half -> TransactionState.UNKNOWN)
+                        .build()) {
+            transactions.send(
+                    Message.builder("Orders").body("committed late").build(),
+                    id -> {
+                        cluster.run(MOVE);
+                        status.add(cluster.run(MOVE + " --status"));
+                        return TransactionState.COMMIT;
+                    });
+            cluster.run(MOVE + " --finish");
+        }
+
+        assertTrue(status.get(0).contains("1 transactions are open"), status::toString);
+        assertEquals(List.of("committed late"), cluster.consume("G", "Orders"));
+    }
+
+    @Test
+    void finishWaitsForTheDelayedMessagesOfItsTopicOnly() {
+        cluster.createTopic("a", "Other", 1);
+        try (Producer producer = cluster.producer()) {
+            producer.send(Message.builder("Other").body("x").delayLevel(2).build());
+            producer.send(
+                    Message.builder("Other").body("x").deliverAfter(Duration.ofHours(1)).build());
+            producer.send(Message.builder("Orders").body("level").delayLevel(1).build());
+            producer.send(
+                    Message.builder("Orders")
+                            .body("timer")
+                            .deliverAfter(Duration.ofSeconds(2))
+                            .build());
+        }
+
+        cluster.run(MOVE + " --finish");
+
+        assertEquals(List.of("level", "timer"), sorted(cluster.consume("G", "Orders")));
+    }
+
+    @Test
+    void stopOpensTheSourceAgainAndDeletesTheCopies() {
+        List<String> sent = cluster.send("Orders", 3);
+        cluster.runUntil("Step 4", MOVE);
+        assertEquals("a:---:2/2 b:---:2/2", cluster.route("Orders"));
+
+        cluster.run("topicMove -t Orders --stop");
+
+        assertEquals("a:RW-:2/2", cluster.route("Orders"));
+        assertEquals(sent, cluster.consume("G", "Orders"));
+        assertEquals(List.of(), cluster.plans("b"));
+        assertEquals(List.of(), cluster.admin().copyJobs().list(cluster.master("b")));
+    }
+
+    @Test
+    void keepsTheSourceIfTheTopicIsDeletedAtTheTarget() {
+        List<String> sent = cluster.send("Orders", 3);
+        cluster.run(MOVE);
+        cluster.admin().topics().delete(cluster.master("b"), "Orders");
+
+        cluster.assertRefused(MOVE + " --finish", "--stop ends what is left");
+        cluster.run(MOVE + " --stop");
+
+        assertEquals(sent, cluster.consume("G", "Orders"));
+    }
+
+    @Test
+    void refusesImpossibleMovesBeforeAnythingChanges() {
+        cluster.assertRefused("topicMove -t Orders --finish", "--to begins one");
+        cluster.assertRefused("topicMove -t Orders --to c", "broker 'c' is down");
+        cluster.assertRefused("topicMove -t Orders --to a", "has topic 'Orders' already");
+        cluster.createTopic("b", "Orders", 2);
+        cluster.assertRefused(MOVE, "name one of them with --from");
+        cluster.assertRefused(MOVE + " --from a", "has topic 'Orders' already");
+
+        assertEquals(List.of(), cluster.plans("a"));
+    }
+}
