@@ -100,7 +100,7 @@ public final class RequestDispatcher implements RequestReceiver {
     }
 
     /** The boundary where a processor's exception becomes an answer. */
-    static void run(RequestProcessor processor, RemotingCommand request, ChannelReply reply) {
+    static void run(RequestProcessor processor, RemotingCommand request, Reply reply) {
         try {
             processor.process(request, reply);
         } catch (HeaderFieldException e) {
@@ -124,7 +124,7 @@ public final class RequestDispatcher implements RequestReceiver {
     }
 
     /** Answers with the module's error text; only faults are logged. */
-    private static void fail(RemotingCommand request, ChannelReply reply, MqException e) {
+    private static void fail(RemotingCommand request, Reply reply, MqException e) {
         switch (e.category()) {
             case CALLER -> reply.fail(ResponseCode.INVALID_PARAMETER, e.getMessage());
             case BUSY -> reply.fail(ResponseCode.SYSTEM_BUSY, e.getMessage());

@@ -61,6 +61,8 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
 
     private boolean handling; // requests, whose answers wait for publishThenAnswer
     private boolean waitsForMemory;
+    private int pauses;
+    private boolean wasPaused; // so complete frames may be left over
     private boolean closed;
     private Future<?> idleCheck; // null before the channel is active
     private long reads;
@@ -148,6 +150,37 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
     @Override
     public ScheduledExecutorService ioThread() {
         return channel.eventLoop();
+    }
+
+    @Override
+    public void holdAnswers(Runnable work) {
+        handling = true;
+        try {
+            work.run();
+        } catch (RuntimeException e) {
+            closeAfter(e);
+            return;
+        }
+        handling = false;
+        if (!closed) {
+            out.flush();
+        }
+    }
+
+    @Override
+    public void pauseReading() {
+        pauses++;
+        wasPaused = true;
+        if (!closed) {
+            applyBackPressure();
+        }
+    }
+
+    @Override
+    public void resumeReading() {
+        if (--pauses == 0 && !closed) {
+            channel.eventLoop().execute(this::handleLeftover);
+        }
     }
 
     @Override
@@ -264,6 +297,9 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
         if (idleCheck != null) {
             idleCheck.cancel(false); // otherwise it would retain this connection
         }
+        if (wasPaused) {
+            handleLast();
+        }
         out.release();
         received.release();
         pendingCalls.failAll(new RemotingException.Closed(remoteAddress));
@@ -271,8 +307,27 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
         receiver.onClose(this);
     }
 
+    /** A peer that sends one-way requests and leaves does not know that it was paused. */
+    private void handleLast() {
+        try {
+            RemotingCommand command;
+            while ((command = received.next()) != null) {
+                if (command.isOneway() && !command.isResponse()) {
+                    receiver.onRequest(command, this);
+                }
+            }
+            receiver.publish();
+        } catch (RuntimeException e) {
+            closeAfter(e);
+        }
+    }
+
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        closeAfter(cause);
+    }
+
+    private void closeAfter(Throwable cause) {
         if (cause instanceof IOException) {
             log.debug("connection broken peer={} cause={}", remoteAddress, cause.getMessage());
         } else {
@@ -285,7 +340,7 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
     private void handleReceived() {
         try {
             RemotingCommand command;
-            while (mayAnswer() && (command = received.next()) != null) {
+            while (mayAnswer() && pauses == 0 && (command = received.next()) != null) {
                 frames++;
                 if (command.isResponse()) {
                     completeCall(command);
@@ -359,7 +414,7 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
     }
 
     private void applyBackPressure() {
-        boolean mayRead = mayAnswer() && !waitsForMemory;
+        boolean mayRead = mayAnswer() && !waitsForMemory && pauses == 0;
         if (channel.config().isAutoRead() != mayRead) {
             channel.config().setAutoRead(mayRead);
         }
@@ -383,7 +438,7 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
         // An accepted peer has to complete frames: sent byte by byte, one would hold its memory
         // forever.
         long progress = accepted ? frames : reads;
-        if (out.hasProgressed() || progress != progressAtLastCheck) {
+        if (out.hasProgressed() || progress != progressAtLastCheck || pauses > 0) {
             progressAtLastCheck = progress;
             idleSinceNanos = now;
         }

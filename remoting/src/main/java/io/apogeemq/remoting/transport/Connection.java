@@ -39,6 +39,23 @@ public interface Connection {
      */
     ScheduledExecutorService ioThread();
 
+    /**
+     * Runs work that answers requests, and sends its answers together when it has returned. If it
+     * throws, the connection is closed and none is sent. Call in a task of the io thread.
+     */
+    default void holdAnswers(Runnable work) {
+        work.run();
+    }
+
+    /**
+     * Takes no more requests until each such call has had its {@link #resumeReading}. What was
+     * received is still handled if the connection closes meanwhile. Call on the io thread.
+     */
+    default void pauseReading() {}
+
+    /** Ends one {@link #pauseReading}. Call on the io thread. */
+    default void resumeReading() {}
+
     /** Closes the connection; requests in flight fail at once. */
     void close();
 }
