@@ -9,6 +9,7 @@ import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.Quota;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.group.DeleteSubscriptionGroupRequestHeader;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +66,7 @@ public final class GroupAdmin {
                             problem -> {
                                 throw new RequestRefused(ResponseCode.INVALID_PARAMETER, problem);
                             });
+            group.attributes().forEach(GroupAdmin::requireValidQuota);
         }
         List<SubscriptionGroupConfig> updated =
                 wanted.stream().map(this::applyAttributeChanges).toList();
@@ -89,6 +92,22 @@ public final class GroupAdmin {
                             }
                         });
         return wanted.toBuilder().attributes(attributes).build();
+    }
+
+    private static void requireValidQuota(String signedKey, String value) {
+        String key = signedKey.startsWith("+") ? signedKey.substring(1) : signedKey;
+        if (!key.startsWith("quota.")) {
+            return;
+        }
+        Optional<String> problem =
+                Quota.ATTRIBUTES.contains(key)
+                        ? Quota.problem(key, value)
+                        : Optional.of("is not known; known are " + String.join(", ", Quota.ATTRIBUTES));
+        if (problem.isPresent()) {
+            throw new RequestRefused(
+                    ResponseCode.INVALID_PARAMETER,
+                    "group attribute '" + key + "' " + problem.get());
+        }
     }
 
     /** Handles GET_SUBSCRIPTIONGROUP_CONFIG (352). */

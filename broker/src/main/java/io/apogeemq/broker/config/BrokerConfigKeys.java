@@ -184,6 +184,24 @@ public final class BrokerConfigKeys {
                     .defaultsTo("true")
                     .means("replies to requests are also stored, in <cluster>_REPLY_TOPIC")
                     .build();
+    public static final ConfigKey WAIT_TIME_IN_SEND_QUEUE =
+            ConfigKey.duration("waitTimeMillsInSendQueue", TimeUnit.MILLISECONDS)
+                    .defaultsTo(2_000)
+                    .range(0, 3_600_000)
+                    .reloadable()
+                    .means(
+                            "how long a send may wait for the disk, the slaves or its quota; keep it"
+                                    + " a second below the producers' timeout")
+                    .build();
+    public static final ConfigKey MAX_UNFLUSHED_BYTES =
+            ConfigKey.bytes("maxUnflushedBytes")
+                    .defaultsTo(256 << 20)
+                    .range(1 << 16, 1L << 40)
+                    .reloadable()
+                    .means(
+                            "sends wait while this much of the log is not on disk; keep it below 5 %"
+                                    + " of the memory")
+                    .build();
     public static final ConfigKey MAX_MESSAGE_SIZE =
             ConfigKey.bytes("maxMessageSize")
                     .defaultsTo(4 << 20)
@@ -335,6 +353,7 @@ public final class BrokerConfigKeys {
                         .section("Sending and pulling")
                         .add(BROKER_PERMISSION, REGION_ID, TRACE_ON, MAX_MESSAGE_SIZE)
                         .add(STORE_REPLY_MESSAGE_ENABLE)
+                        .add(WAIT_TIME_IN_SEND_QUEUE, MAX_UNFLUSHED_BYTES)
                         .add(LONG_POLLING_ENABLE, SHORT_POLLING_TIME_MILLS)
                         .add(LITE_PULL_MESSAGE_ENABLE, MAX_TRANSFER_BYTES, MAX_TRANSFER_COUNT)
                         .section("Registration")

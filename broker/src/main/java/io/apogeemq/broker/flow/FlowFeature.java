@@ -1,23 +1,99 @@
 package io.apogeemq.broker.flow;
 
+import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
+import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_GET_GROUP_FORBIDDEN;
+
+import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.remoting.server.RequestProcessor;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.StoreState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 
-/** Slows producers and consumers down. */
+/** Slows producers and consumers down: when the log can't keep up, by quotas, and by pauses. */
 public final class FlowFeature {
+    private static final long MAX_WAITING_BYTES = 64 << 20;
+    private static final Duration EXPIRY_INTERVAL = Duration.ofMinutes(1);
+
+    private final FeatureHost host;
+    private final StatsFeature stats;
+    private final TopicGates gates;
+    private final ReadQuotas reads;
+    private volatile long maxWaitNanos; // written by: admin
+
     public FlowFeature(
             FeatureHost host,
             StateFeature state,
             TopicFeature topics,
             GroupFeature groups,
-            StatsFeature stats) {}
+            StatsFeature stats) {
+        this.host = host;
+        this.stats = stats;
+        this.gates = new TopicGates(topics.configs(), host.clock());
+        this.reads = new ReadQuotas(groups.configs(), host.clock());
+        // Nothing changes the tables while features are built.
+        if (host.isMaster()) {
+            gates.onChanged(List.copyOf(topics.configs().table().topics().values()));
+            topics.configs().addListener(gates);
+        }
+        groups.configs().follow(reads::changed);
+        host.every(EXPIRY_INTERVAL, "read-quotas", reads::expire);
 
-    /** Lets sends wait before they reach their processor. */
+        var pauses = new PauseProcessor(groups.configs(), state.confirmations(), host.isMaster());
+        host.serve(UPDATE_AND_GET_GROUP_FORBIDDEN, pauses, ADMIN, ANY_ROLE);
+    }
+
+    /** Lets sends wait before they reach their processor, which stages them. Call once. */
     public RequestProcessor admitting(RequestProcessor sends) {
-        return sends;
+        MessageStore store = host.store();
+        var room =
+                new LogRoom(
+                        store.flushBacklog(),
+                        store.confirmed(),
+                        () -> store.state() instanceof StoreState.Writable,
+                        maxUnflushedBytes(),
+                        host.scheduler(),
+                        host.clock());
+        var waiting =
+                new WaitingSends(Math.min(MAX_WAITING_BYTES, Runtime.getRuntime().maxMemory() / 4));
+        var shared =
+                new SendLane.Shared(
+                        sends, store::publish, room, waiting, () -> maxWaitNanos, host.clock());
+        var admission = new SendAdmission(shared, gates);
+        configure(room);
+        host.live().onChange(() -> configure(room));
+        host.onDisconnect(admission::connectionClosed);
+        host.onStop("waiting sends", admission);
+        stats.addStatusRows(waiting::status);
+        stats.addStatusRows(() -> status(room));
+        return admission;
+    }
+
+    public ReadQuotas reads() {
+        return reads;
+    }
+
+    private void configure(LogRoom room) {
+        maxWaitNanos =
+                host.live().values().duration(BrokerConfigKeys.WAIT_TIME_IN_SEND_QUEUE).toNanos();
+        room.limitUnflushed(maxUnflushedBytes());
+    }
+
+    private long maxUnflushedBytes() {
+        return host.live().values().bytes(BrokerConfigKeys.MAX_UNFLUSHED_BYTES);
+    }
+
+    private static Map<String, String> status(LogRoom room) {
+        return Map.of(
+                "apogee.unflushedBytes", String.valueOf(room.unflushedBytes()),
+                "apogee.unconfirmedBytes", String.valueOf(room.unconfirmedBytes()),
+                "apogee.maxUnconfirmedBytes", String.valueOf(room.windowBytes()));
     }
 }

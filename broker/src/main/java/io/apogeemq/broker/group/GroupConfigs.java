@@ -10,16 +10,25 @@ import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.JsonValue;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.DataVersion;
+import io.apogeemq.remoting.protocol.group.GroupForbidden;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
+import io.apogeemq.remoting.server.RequestRefused;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BooleanSupplier;
@@ -32,7 +41,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The consumer groups of this broker; stored in {@code config/subscriptionGroup.json}.
  *
- * <p>An entry of the journal has the name of a group and its settings as JSON. Groups are also created on
+ * <p>An entry of the journal has the name of a group and its settings as JSON; one that pauses or resumes
+ * it has the member {@code forbiddenTopics}, too. Groups are also created on
  * first use, with default settings. Those are saved once they have committed an offset or were
  * connected for ten minutes; otherwise they are removed then, and the next use creates them again.
  *
@@ -44,8 +54,10 @@ public final class GroupConfigs implements StateTable {
     private static final String NAME = "groups";
     private static final Logger log = LoggerFactory.getLogger(GroupConfigs.class);
 
-    /** Bit of the forbidden table: the group may not read the topic. */
-    private static final int READ_FORBIDDEN = 1 << 2;
+    private static final String FORBIDDEN_TOPICS = "forbiddenTopics";
+
+    /** For one group. */
+    private static final int MAX_FORBIDDEN_TOPICS = 1000;
 
     /** Limit for groups created on first use; administrators can create more. */
     static final int MAX_GROUPS = 50_000;
@@ -69,6 +81,7 @@ public final class GroupConfigs implements StateTable {
 
     private volatile Map<String, Map<String, Integer>> forbidden = Map.of(); // by group and topic
     private volatile DataVersion version = DataVersion.NONE; // written after the groups
+    private volatile Consumer<String> follower = group -> {};
     private volatile Predicate<String> hasOffsets = group -> false;
 
     private GroupConfigs(StateJournal journal, BooleanSupplier autoCreates, Clock clock) {
@@ -140,7 +153,59 @@ public final class GroupConfigs implements StateTable {
     /** Whether the group may not read the topic. */
     public boolean isReadForbidden(String group, String topic) {
         Map<String, Integer> topics = forbidden.get(group);
-        return topics != null && (topics.getOrDefault(topic, 0) & READ_FORBIDDEN) != 0;
+        return topics != null && (topics.getOrDefault(topic, 0) & GroupForbidden.READ) != 0;
+    }
+
+    /**
+     * Pauses a group on a topic, or resumes it. A pause creates the group as a first use would.
+     *
+     * @throws RequestRefused if the group can't be created, or is paused on too many topics
+     */
+    public void forbidReading(String group, String topic, boolean isForbidden) {
+        journal.change(
+                () ->
+                        isForbidden == isReadForbidden(group, topic)
+                                ? List.of()
+                                : toggleReading(group, topic));
+    }
+
+    private List<StateEntry> toggleReading(String group, String topic) {
+        Map<String, Integer> topics = new TreeMap<>(forbidden.getOrDefault(group, Map.of()));
+        boolean resumes = isReadForbidden(group, topic);
+        topics.merge(topic, GroupForbidden.READ, (bits, read) -> bits ^ read);
+        topics.remove(topic, 0);
+        SubscriptionGroupConfig config = findOrCreate(group);
+        if (config == null) {
+            if (resumes) { // RocketMQ's files may have pauses of groups that don't exist
+                return List.of(StateEntry.removal(NAME, group));
+            }
+            throw new RequestRefused(
+                    ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
+                    "subscription group ["
+                            + group
+                            + "] does not exist, create it (mqadmin updateSubGroup)");
+        }
+        if (!resumes && topics.size() > MAX_FORBIDDEN_TOPICS) {
+            throw new RequestRefused(
+                    ResponseCode.INVALID_PARAMETER,
+                    "group '"
+                            + group
+                            + "' is paused on "
+                            + MAX_FORBIDDEN_TOPICS
+                            + " topics, which is the limit; consumeEnable=false stops it on all");
+        }
+        return List.of(entry(config, topics));
+    }
+
+    /**
+     * Tells the listener of each group with attributes now, and of each group that may have
+     * changed later, under the lock of the journal. It replaces the listener of the last role.
+     */
+    public void follow(Consumer<String> listener) {
+        follower = listener;
+        groups.values().stream()
+                .filter(group -> !group.attributes().isEmpty())
+                .forEach(group -> listener.accept(group.groupName()));
     }
 
     /** All groups with the version of the table. */
@@ -217,6 +282,20 @@ public final class GroupConfigs implements StateTable {
         return new StateEntry(NAME, group.groupName(), SubscriptionGroupConfigJson.toJson(group));
     }
 
+    /** One more member in the group's object, so that slaves of earlier releases skip it. */
+    private static StateEntry entry(SubscriptionGroupConfig group, Map<String, Integer> topics) {
+        String settings = WireJson.text(SubscriptionGroupConfigJson.body(group));
+        String pauses =
+                WireJson.text(
+                        out -> {
+                            out.beginObject().name(FORBIDDEN_TOPICS).beginObject();
+                            topics.forEach((topic, bits) -> out.member(topic, bits));
+                            out.endObject().endObject();
+                        });
+        String both = settings.substring(0, settings.length() - 1) + "," + pauses.substring(1);
+        return new StateEntry(NAME, group.groupName(), both.getBytes(StandardCharsets.UTF_8));
+    }
+
     // ---- the journal's side
 
     @Override
@@ -251,16 +330,36 @@ public final class GroupConfigs implements StateTable {
             if (entry.isRemoval()) {
                 unsaved.remove(entry.key());
                 isChanged |= groups.remove(entry.key()) != null;
+                isChanged |= forbid(entry.key(), Map.of());
             } else {
-                SubscriptionGroupConfig group = SubscriptionGroupConfigJson.fromJson(entry.value());
+                JsonObject value = WireJson.object(entry.value());
+                SubscriptionGroupConfig group = SubscriptionGroupConfigJson.read(value);
                 isChanged |= !group.equals(groups.put(entry.key(), group));
                 isChanged |= unsaved.remove(entry.key()) != null;
+                if (value.has(FORBIDDEN_TOPICS)) {
+                    JsonObject topics = value.requireObject(FORBIDDEN_TOPICS);
+                    isChanged |=
+                            forbid(entry.key(), topics.toMap(JsonValue::asString, JsonValue::asInt));
+                }
             }
+            follower.accept(entry.key());
         }
         if (isChanged) {
             DataVersion last = version;
             version = last.next(last.stateVersion(), clock.millis());
         }
+    }
+
+    /** Returns whether that is a change. */
+    private boolean forbid(String group, Map<String, Integer> topics) {
+        if (topics.equals(forbidden.getOrDefault(group, Map.of()))) {
+            return false;
+        }
+        Map<String, Map<String, Integer>> changed = new HashMap<>(forbidden);
+        changed.put(group, Map.copyOf(topics));
+        changed.remove(group, Map.of());
+        forbidden = Map.copyOf(changed);
+        return true;
     }
 
     @Override
@@ -276,10 +375,13 @@ public final class GroupConfigs implements StateTable {
     }
 
     private void replace(SubscriptionGroupTable table) {
+        Set<String> touched = new TreeSet<>(groups.keySet());
+        touched.addAll(table.groups().keySet());
         groups.putAll(table.groups());
         unsaved.clear();
         groups.keySet().retainAll(table.groups().keySet());
         forbidden = Map.copyOf(table.forbiddenTable());
         version = table.dataVersion();
+        touched.forEach(follower);
     }
 }

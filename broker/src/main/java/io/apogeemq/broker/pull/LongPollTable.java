@@ -13,11 +13,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The pulls that wait for a message, by topic and queue. A message wakes only the pulls of its queue whose
- * filter may match it; nothing polls.
+ * filter may match it; nothing polls. Pulls that are <em>held</em>, by a pause or a quota, are listed by
+ * group instead, and no message wakes them.
  *
  * <p>Each pull has a deadline on the io thread of its connection, where it also resumes. Closing
  * the connection removes its pulls.
@@ -26,7 +29,7 @@ import java.util.function.Consumer;
  * places: one takes half of all at most.
  *
  * <p>Threads: {@link #onArrival} on the dispatch thread; {@link #park} and {@link #connectionClosed} on
- * the connection's io thread; {@link #wakeGroup} and {@link #close} on any.
+ * the connection's io thread; {@link #wakeGroup}, {@link #release} and {@link #close} on any.
  */
 public final class LongPollTable implements ArrivalListener, TopicChangeListener, AutoCloseable {
     /** Callbacks of a waiting pull. */
@@ -64,6 +67,7 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
     private final ConcurrentHashMap<String, TopicWaits> byTopic = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Connection, Set<ParkedPull>> byConnection =
             new ConcurrentHashMap<>(); // each set is confined to the connection's io thread
+    private final ConcurrentHashMap<String, WaitList> heldByGroup = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     public LongPollTable(PullConfig config) {
@@ -101,6 +105,30 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
      * Parks a pull until a message arrives or the time is over. Call on the connection's io thread.
      */
     ParkResult park(Pull pull, Duration longest, Continuation continuation) {
+        WaitList list =
+                byTopic.computeIfAbsent(pull.read().topic(), topic -> new TopicWaits())
+                        .findOrAdd(pull.read().queueId());
+        return enter(list, pull, longest, continuation, () -> continuation.hasAnswer(pull));
+    }
+
+    /**
+     * Holds a pull until {@link #release} or the time is over. Call on the connection's io thread.
+     *
+     * @param isReleased whether the reason for holding it has gone by now; asked on any thread
+     */
+    ParkResult hold(
+            Pull pull, Duration longest, Continuation continuation, BooleanSupplier isReleased) {
+        WaitList list =
+                heldByGroup.computeIfAbsent(pull.header().consumerGroup(), any -> new WaitList());
+        return enter(list, pull, longest, continuation, isReleased);
+    }
+
+    private ParkResult enter(
+            WaitList list,
+            Pull pull,
+            Duration longest,
+            Continuation continuation,
+            BooleanSupplier isOver) {
         Connection connection = pull.reply().connection();
         if (closed) {
             return ParkResult.CLOSED;
@@ -111,10 +139,7 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
             parkedCount.decrementAndGet();
             return ParkResult.FULL;
         }
-        WaitList list =
-                byTopic.computeIfAbsent(pull.read().topic(), topic -> new TopicWaits())
-                        .findOrAdd(pull.read().queueId());
-        ParkedPull parked = new ParkedPull(pull, list, continuation);
+        ParkedPull parked = new ParkedPull(pull, list, continuation, isOver);
         byConnection.computeIfAbsent(connection, any -> new HashSet<>()).add(parked);
         parked.expireBy(
                 connection
@@ -124,7 +149,7 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
         // A message or a reset that came before this pull was listed has woken nobody.
         if (closed) {
             expire(parked);
-        } else if (continuation.hasAnswer(pull)) {
+        } else if (parked.isOver()) {
             onIoThreads(List.of(parked), this::wake);
         } else if (!connection.isOpen()) {
             abandon(parked);
@@ -147,11 +172,24 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
 
     /** Ends the waits of a group in a topic, after its offsets were reset. */
     public void wakeGroup(String group, String topic) {
+        endHolds(group, held -> held.pull().read().topic().equals(topic));
         TopicWaits waits = byTopic.get(topic);
         for (WaitList list : waits == null ? NO_QUEUES : waits.queues) {
             if (list != null) {
                 onIoThreads(list.ofGroup(group), this::expire);
             }
+        }
+    }
+
+    /** Ends the holds of a group that have lost their reason, after its settings have changed. */
+    void release(String group) {
+        endHolds(group, ParkedPull::isOver);
+    }
+
+    private void endHolds(String group, Predicate<ParkedPull> which) {
+        WaitList held = heldByGroup.get(group);
+        if (held != null) {
+            onIoThreads(held.ofGroup(group).stream().filter(which).toList(), this::expire);
         }
     }
 
@@ -237,5 +275,6 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
     public void close() {
         closed = true;
         byTopic.values().forEach(this::resumeAll);
+        heldByGroup.keySet().forEach(group -> endHolds(group, any -> true));
     }
 }

@@ -4,9 +4,10 @@ import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
- * A pull that waits for a message.
+ * A pull that waits for a message, or is held.
  *
  * <pre>
  * WAITING ──arrival──▶ (leaves its queue's list) ──io thread──▶ ENDED: read again
@@ -21,13 +22,15 @@ final class ParkedPull {
     private final Pull pull;
     private final WaitList list;
     private final LongPollTable.Continuation continuation;
+    private final BooleanSupplier isOver;
     private boolean ended;
     private ScheduledFuture<?> deadline;
 
-    ParkedPull(Pull pull, WaitList list, LongPollTable.Continuation continuation) {
+    ParkedPull(Pull pull, WaitList list, LongPollTable.Continuation continuation, BooleanSupplier isOver) {
         this.pull = pull;
         this.list = list;
         this.continuation = continuation;
+        this.isOver = isOver;
     }
 
     Pull pull() {
@@ -44,6 +47,11 @@ final class ParkedPull {
 
     Connection connection() {
         return pull.reply().connection();
+    }
+
+    /** Whether the reason for its wait has gone. */
+    boolean isOver() {
+        return isOver.getAsBoolean();
     }
 
     /** Whether the pull may want this message. */

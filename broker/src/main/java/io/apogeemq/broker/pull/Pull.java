@@ -5,13 +5,18 @@ import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.ReadRequest;
 
-/** A validated pull: what to read, and whom to answer. */
+/**
+ * A validated pull: what to read, and whom to answer.
+ *
+ * @param hasWaited if so, it is not held: its consumer may be about to give up
+ */
 record Pull(
         PullMessageRequestHeader header,
         ReadRequest read,
         int topicSysFlag,
         int groupSysFlag,
-        Reply reply) {
+        Reply reply,
+        boolean hasWaited) {
 
     /** The same pull from another offset, or with another filter. */
     Pull with(long queueOffset, EntryFilter filter) {
@@ -23,6 +28,10 @@ record Pull(
                         read.maxMessages(),
                         read.maxBytes(),
                         filter);
-        return new Pull(header, changed, topicSysFlag, groupSysFlag, reply);
+        return new Pull(header, changed, topicSysFlag, groupSysFlag, reply, hasWaited);
+    }
+
+    Pull afterWait() {
+        return new Pull(header, read, topicSysFlag, groupSysFlag, reply, true);
     }
 }

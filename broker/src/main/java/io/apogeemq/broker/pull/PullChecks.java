@@ -21,7 +21,8 @@ import io.apogeemq.store.read.EntryFilter;
 
 /**
  * Validates pulls. The order of the checks determines the error that a consumer sees: broker spec,
- * "Pull" section 1; the numbers in the code are its rows.
+ * "Pull" section 1; the numbers in the code are its rows. Row 12, the pause, comes last, and also
+ * applies to pulls that carry their subscription.
  *
  * <p>Threads: safe for any thread; does not block. Errors: {@link PullRefused}.
  */
@@ -72,6 +73,22 @@ final class PullChecks {
         return PullSysFlag.has(pull.sysFlag(), PullSysFlag.SUBSCRIPTION)
                 ? waited.read().filter()
                 : filter(pull, requireGroup(pull.consumerGroup()), waited.reply().connection());
+    }
+
+    /** Hot: one lookup, in a map that is usually empty. */
+    boolean isPaused(PullMessageRequestHeader pull) {
+        return groups.isReadForbidden(pull.consumerGroup(), pull.topic());
+    }
+
+    static PullRefused paused(PullMessageRequestHeader pull) {
+        return new PullRefused(
+                ResponseCode.NO_PERMISSION,
+                Forbidder.SUBSCRIPTION,
+                "the consumer group["
+                        + pull.consumerGroup()
+                        + "] is forbidden for topic["
+                        + pull.topic()
+                        + "]: it is paused until 'mqadmin resumeGroup'");
     }
 
     private EntryFilter filter(
@@ -171,16 +188,6 @@ final class PullChecks {
                     "the consumer group["
                             + pull.consumerGroup()
                             + "] can not consume by broadcast way");
-        }
-        if (groups.isReadForbidden(pull.consumerGroup(), pull.topic())) {
-            throw new PullRefused(
-                    ResponseCode.NO_PERMISSION,
-                    Forbidder.SUBSCRIPTION,
-                    "the consumer group["
-                            + pull.consumerGroup()
-                            + "] is forbidden for topic["
-                            + pull.topic()
-                            + "]");
         }
         SubscriptionData subscription = group.subscriptionOrNull(pull.topic());
         if (subscription == null) {

@@ -11,6 +11,7 @@ import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -31,6 +32,7 @@ public final class PullFeature {
         longPolls = new LongPollTable(config.get());
         topics.configs().addListener(longPolls);
         host.onDisconnect(longPolls::connectionClosed);
+        flow.reads().onChange(longPolls::release);
 
         var tables =
                 new PullProcessor.Tables(
@@ -40,6 +42,7 @@ public final class PullFeature {
                         offsets.committed(),
                         offsets.truncation(),
                         groups.filters(),
+                        flow.reads(),
                         stats.counters());
         var pulls =
                 new PullProcessor(
@@ -52,6 +55,7 @@ public final class PullFeature {
                         host.coldRead(),
                         slavesRead);
         host.live().onChange(() -> pulls.change(config.get()));
+        stats.addStatusRows(() -> Map.of("apogee.pullsThrottled", String.valueOf(pulls.throttled())));
         host.serve(PULL_MESSAGE, pulls, IO, ANY_ROLE);
         host.serve(LITE_PULL_MESSAGE, pulls, IO, ANY_ROLE);
     }

@@ -3,6 +3,8 @@ package io.apogeemq.broker.pull;
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.filter.FilterTable;
+import io.apogeemq.broker.flow.GroupPace;
+import io.apogeemq.broker.flow.ReadQuotas;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.offset.ClientOffsets;
@@ -19,6 +21,7 @@ import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.read.EntryFilter;
@@ -29,12 +32,16 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Delivers messages to consumers: PULL_MESSAGE (11) and LITE_PULL_MESSAGE (361).
+ *
+ * <p>The pull of a group that is paused or over its quota is held like a long poll, so that its
+ * consumer neither spins nor backs off. Both are checked after the read, just before delivery.
  *
  * <p>Threads: runs on the io thread, unless the messages are so old that reading them may block on
  * the disk: those are read and answered on the cold-read executor. A waiting pull holds no thread.
@@ -48,6 +55,9 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     private static final long PUT_OFF_MILLIS = 100;
     private static final int PAGE_BYTES = 4096;
 
+    /** For a pull that did not ask to wait. Tools give up after three seconds. */
+    private static final Duration SHORT_HOLD = Duration.ofSeconds(2);
+
     private volatile PullConfig config; // written by: admin
     private final MessageReads store;
     private final ConsumerOffsets offsets;
@@ -58,6 +68,8 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     private final LongPollTable longPolls;
     private final Executor coldRead;
     private final GroupConfigs groups;
+    private final ReadQuotas quotas;
+    private final LongAdder throttled = new LongAdder();
     private final BooleanSupplier slavesRead;
     private final boolean isSlave;
 
@@ -68,6 +80,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
             ConsumerOffsets offsets,
             LogTruncation truncation,
             FilterTable filters,
+            ReadQuotas quotas,
             BrokerStats stats) {}
 
     /**
@@ -92,6 +105,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         this.longPolls = longPolls;
         this.coldRead = coldRead;
         this.groups = tables.groups();
+        this.quotas = tables.quotas();
         this.slavesRead = slavesRead;
         this.isSlave = identity.brokerId() != PullReply.MASTER;
         this.checks =
@@ -121,18 +135,25 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
             return;
         }
         clients.onPull(header, reply.connection());
-        if (!isRedirected(pull)) {
-            read(pull, true);
+        if (isRedirected(pull)) {
+            return;
         }
+        if (!checks.isPaused(header)) {
+            read(pull, true);
+        } else if (wantsToWait(pull)) {
+            hold(pull, wait(pull), () -> !checks.isPaused(header));
+        } else {
+            refuseAsPaused(pull);
+        }
+    }
+
+    private static void refuseAsPaused(Pull pull) {
+        pull.reply().send(PullReply.refused(PullChecks.paused(pull.header())));
     }
 
     /** Answers that there is nothing new; after a pause, since clients ask again at once. */
     private void putOff(Pull pull) {
-        ReadRequest read = pull.read();
-        long offset = read.queueOffset();
-        ReadResult nothing =
-                new ReadResult.NothingYet(
-                        Math.min(offset, store.minOffset(read.topic(), read.queueId())), offset);
+        ReadResult nothing = nothingNew(pull);
         pull.reply()
                 .connection()
                 .ioThread()
@@ -140,6 +161,13 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
                         () -> pull.reply().send(PullReply.nothing(pull, nothing)),
                         PUT_OFF_MILLIS,
                         TimeUnit.MILLISECONDS);
+    }
+
+    private ReadResult nothingNew(Pull pull) {
+        ReadRequest read = pull.read();
+        long offset = read.queueOffset();
+        return new ReadResult.NothingYet(
+                Math.min(offset, store.minOffset(read.topic(), read.queueId())), offset);
     }
 
     private Pull admitted(
@@ -152,7 +180,14 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
                         Math.max(1, Math.min(header.maxMsgNums(), config.maxMessages())),
                         Math.max(1, Math.min(header.maxMsgBytes(), config.maxBytes())),
                         admitted.filter());
-        return new Pull(header, read, admitted.topicSysFlag(), admitted.groupSysFlag(), reply);
+        GroupPace pace = quotas.paceOrNull(header.consumerGroup());
+        return new Pull(
+                header,
+                pace == null ? read : pace.trim(read),
+                admitted.topicSysFlag(),
+                admitted.groupSysFlag(),
+                reply,
+                false);
     }
 
     /** Redirects a consumer after a reset by an administrator or a truncation of the log. */
@@ -242,7 +277,9 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
             }
             putOff(pull);
         } else if (result instanceof ReadResult.Found found) {
-            answer(pull, found, mayBlock);
+            if (!withholds(pull, found)) {
+                answer(pull, found, mayBlock);
+            }
         } else if (!isAtEnd(pull, result)) {
             pull.reply().send(PullReply.nothing(pull, result));
         } else if (mayWait && wantsToWait(pull)) {
@@ -251,6 +288,42 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
             stats.missed();
             pull.reply().send(PullReply.nothing(pull, result));
         }
+    }
+
+    /** Whether a pause or a quota keeps the messages back. If so, the pull is taken care of. */
+    private boolean withholds(Pull pull, ReadResult.Found found) {
+        if (checks.isPaused(pull.header())) {
+            found.close();
+            refuseAsPaused(pull);
+            return true;
+        }
+        String group = pull.header().consumerGroup();
+        GroupPace pace = quotas.paceOrNull(group);
+        Connection connection = pull.reply().connection();
+        long delayNanos =
+                pace == null
+                        ? 0
+                        : pace.admit(connection, pull.read(), found.messages(), found.bytes());
+        if (delayNanos == 0) {
+            return false;
+        }
+        found.close();
+        throttled.increment();
+        if (pull.hasWaited() || !pull.reply().isWanted()) {
+            // The consumer asks again at once, and finds its turn kept.
+            var nothing = new ReadResult.NothingYet(found.minOffset(), found.maxOffset());
+            pull.reply().send(PullReply.nothing(pull, nothing));
+            return true;
+        }
+        Duration longest = wantsToWait(pull) ? wait(pull) : SHORT_HOLD;
+        Duration time = Duration.ofNanos(Math.min(delayNanos, longest.toNanos()));
+        // This may be a cold read.
+        connection.ioThread().execute(() -> hold(pull, time, () -> quotas.paceOrNull(group) != pace));
+        return true;
+    }
+
+    private void hold(Pull pull, Duration longest, BooleanSupplier isReleased) {
+        answerUnlessParked(pull, nothingNew(pull), longPolls.hold(pull, longest, this, isReleased));
     }
 
     /** Whether the pull requests the next message of the queue. */
@@ -300,7 +373,12 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     }
 
     private void park(Pull pull, ReadResult result, Duration longest) {
-        switch (longPolls.park(pull, longest, this)) {
+        answerUnlessParked(pull, result, longPolls.park(pull, longest, this));
+    }
+
+    private static void answerUnlessParked(
+            Pull pull, ReadResult result, LongPollTable.ParkResult parked) {
+        switch (parked) {
             case PARKED -> {}
             case CLOSED -> pull.reply().send(PullReply.nothing(pull, result));
             case FULL ->
@@ -329,14 +407,17 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
 
     @Override
     public void resume(Pull waited, Duration left) {
-        Pull pull = waited;
+        Pull pull = waited.afterWait();
         try {
             EntryFilter filter = checks.currentFilter(waited);
             if (isRedirected(waited)) {
                 return;
             }
+            if (checks.isPaused(waited.header())) {
+                throw PullChecks.paused(waited.header());
+            }
             if (filter != waited.read().filter()) {
-                pull = waited.with(waited.read().queueOffset(), filter);
+                pull = pull.with(waited.read().queueOffset(), filter);
             }
             if (left.isZero()) {
                 read(pull, false);
@@ -367,6 +448,11 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     public void abandon(Pull pull) {
         // Not sent, but completes the request.
         pull.reply().fail(ResponseCode.PULL_NOT_FOUND, "the connection is closed");
+    }
+
+    /** How often a quota has kept messages back. */
+    long throttled() {
+        return throttled.sum();
     }
 
     /** Takes settings that have changed at run time. */

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The pulls that wait at the end of one queue.
+ * The pulls that wait at the end of one queue, or the held pulls of one group.
  *
  * <p>Threads: guarded by its own monitor, which is held for a few instructions.
  */

@@ -7,11 +7,13 @@ import io.apogeemq.remoting.json.WireJson;
 import java.util.Objects;
 
 /**
- * Body of the reply to UPDATE_AND_GET_GROUP_FORBIDDEN (353): whether a group may read a topic.
+ * Whether a group may read a topic: body of the reply to UPDATE_AND_GET_GROUP_FORBIDDEN (353).
  *
- * <p>Source: wire spec, requests-admin, "Others".
+ * <p>Source: wire spec, requests-admin, "Consumer groups and progress".
  */
 public record GroupForbidden(String group, String topic, boolean readable) implements JsonBody {
+    /** Bit of {@link SubscriptionGroupTable#forbiddenTable}: the group may not read the topic. */
+    public static final int READ = 1 << 2;
 
     public GroupForbidden {
         Objects.requireNonNull(group, "group");

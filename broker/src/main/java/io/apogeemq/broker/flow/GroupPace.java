@@ -1,0 +1,87 @@
+package io.apogeemq.broker.flow;
+
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.topic.Quota;
+import io.apogeemq.remoting.transport.Connection;
+import io.apogeemq.store.read.ReadRequest;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Feeds one group at its quota: pulls are trimmed to small portions, and a pull that has found
+ * messages books a turn for them. So idle queues cost nothing, and busy ones take turns.
+ *
+ * <p>A turn outlasts its pull: the consumer's next pull for the same offset finds it. Otherwise a
+ * small quota would starve the queues whose turn lies beyond the time that a pull may wait.
+ *
+ * <p>Threads: safe for any thread.
+ */
+public final class GroupPace {
+    private static final int PORTIONS_PER_SECOND = 20;
+    private static final long BOOKS_AHEAD_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final long KEEPS_TURN_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int MAX_TURNS = 65_536;
+
+    private record Reader(Connection connection, String topic, int queueId, long queueOffset) {}
+
+    private final RateLimit limit;
+    private final Clock clock;
+    private final ConcurrentMap<Reader, Turn> turns = new ConcurrentHashMap<>();
+
+    GroupPace(Quota quota, Clock clock) {
+        this.limit = new RateLimit(quota, clock.nanoTime());
+        this.clock = clock;
+    }
+
+    Quota quota() {
+        return limit.quota();
+    }
+
+    /** The same read, for one portion at most. */
+    public ReadRequest trim(ReadRequest read) {
+        return new ReadRequest(
+                read.topic(),
+                read.queueId(),
+                read.queueOffset(),
+                portion(read.maxMessages(), quota().messagesPerSecond()),
+                portion(read.maxBytes(), quota().bytesPerSecond()),
+                read.filter());
+    }
+
+    /**
+     * Asks to deliver what a read has found.
+     *
+     * @return 0 if it may be delivered, and is counted; else the nanoseconds until it may
+     */
+    public long admit(Connection connection, ReadRequest read, int messages, int bytes) {
+        long now = clock.nanoTime();
+        Reader reader = new Reader(connection, read.topic(), read.queueId(), read.queueOffset());
+        Turn turn = turns.get(reader);
+        if (turn != null && turn.dueNanos() - now > 0) {
+            return turn.dueNanos() - now;
+        }
+        if (turn != null && turns.remove(reader, turn)) {
+            turn.use(messages, bytes);
+            return 0;
+        }
+        long delay =
+                limit.book(messages, bytes, now, turns.size() < MAX_TURNS ? BOOKS_AHEAD_NANOS : 0);
+        if (delay > 0) {
+            turns.put(reader, new Turn(limit, now + delay, messages, bytes));
+        }
+        return delay == RateLimit.NOT_BOOKED ? BOOKS_AHEAD_NANOS : delay;
+    }
+
+    /** Forgets the turns that nobody came for. */
+    void expire() {
+        long now = clock.nanoTime();
+        turns.values().removeIf(turn -> now - turn.dueNanos() > KEEPS_TURN_NANOS);
+    }
+
+    private static int portion(int wanted, long perSecond) {
+        return perSecond == Quota.UNLIMITED
+                ? wanted
+                : (int) Math.max(1, Math.min(wanted, perSecond / PORTIONS_PER_SECOND));
+    }
+}

@@ -1,0 +1,69 @@
+package io.apogeemq.broker.flow;
+
+import io.apogeemq.broker.group.GroupConfigs;
+import io.apogeemq.broker.state.Confirmations;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.group.GroupForbidden;
+import io.apogeemq.remoting.protocol.group.UpdateGroupForbiddenRequestHeader;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestProcessor;
+import io.apogeemq.remoting.server.RequestRefused;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Pauses or resumes a group on a topic, or tells which it is: UPDATE_AND_GET_GROUP_FORBIDDEN (353).
+ * As in RocketMQ, the topic need not exist, and the retry topic is a topic of its own.
+ *
+ * <p>Threads: the admin executor; a change is answered when it is confirmed.
+ */
+final class PauseProcessor implements RequestProcessor {
+    private static final Logger log = LoggerFactory.getLogger(PauseProcessor.class);
+
+    private final GroupConfigs groups;
+    private final Confirmations confirmations;
+    private final boolean isMaster;
+
+    PauseProcessor(GroupConfigs groups, Confirmations confirmations, boolean isMaster) {
+        this.groups = groups;
+        this.confirmations = confirmations;
+        this.isMaster = isMaster;
+    }
+
+    @Override
+    public void process(RemotingCommand request, Reply reply) {
+        var header = UpdateGroupForbiddenRequestHeader.read(request.fields());
+        String group = header.group();
+        String topic = header.topic();
+        if (header.readable().isEmpty()) {
+            reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, state(group, topic)));
+            return;
+        }
+        boolean isReadable = header.readable().equalsIgnoreCase("true");
+        if (!isReadable && !header.readable().equalsIgnoreCase("false")) {
+            throw new RequestRefused(ResponseCode.INVALID_PARAMETER, "field 'readable' must be true or false");
+        }
+        if (!isMaster) {
+            throw new RequestRefused(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "this broker is a slave: only its master pauses and resumes groups");
+        }
+        Optional<String> problem = GroupName.problem(group).or(() -> TopicName.problem(topic));
+        if (problem.isPresent()) {
+            throw new RequestRefused(ResponseCode.INVALID_PARAMETER, problem.get());
+        }
+        confirmations.requireReplicas();
+        groups.forbidReading(group, topic, !isReadable);
+        log.info("group {} group={} topic={}", isReadable ? "resumed" : "paused", group, topic);
+        Confirmations.answer(confirmations.confirm(), reply, state(group, topic));
+    }
+
+    private byte[] state(String group, String topic) {
+        return WireJson.bytes(new GroupForbidden(group, topic, !groups.isReadForbidden(group, topic)));
+    }
+}

@@ -1,0 +1,86 @@
+package io.apogeemq.broker.flow;
+
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Counts the sends that wait, and shares out the memory for them.
+ *
+ * <p>A topic may take as much as it leaves free, and a connection as much as it leaves free of its
+ * topic's share. So one topic gets half at most, one connection half of that, and a newcomer finds
+ * room. The last quarter of the limit is kept for one-way sends, which can't be refused.
+ *
+ * <p>Threads: safe for any thread. A limit may be passed by one send for each io thread.
+ */
+final class WaitingSends {
+    private final long limitBytes;
+    private final long sharedBytes;
+    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicInteger count = new AtomicInteger();
+    private final LongAdder waited = new LongAdder();
+    private final LongAdder refusedLate = new LongAdder();
+    private final LongAdder refusedFull = new LongAdder();
+    private final LongAdder storedEarly = new LongAdder();
+
+    WaitingSends(long limitBytes) {
+        this.limitBytes = limitBytes;
+        this.sharedBytes = limitBytes - limitBytes / 4;
+    }
+
+    /** Hot. */
+    int count() {
+        return count.get();
+    }
+
+    /** Whether a send may join those of its topic and connection. The first needs only free memory. */
+    boolean hasRoom(int sendBytes, long topicBytes, long laneBytes) {
+        long free = sharedBytes - bytes.get();
+        if (laneBytes == 0) {
+            return sendBytes <= free && topicBytes <= free;
+        }
+        long topicShare = (free + topicBytes) / 2;
+        return laneBytes + sendBytes <= topicShare - topicBytes;
+    }
+
+    /** Whether a one-way send fits at all. */
+    boolean canKeep(int sendBytes) {
+        return bytes.get() + sendBytes <= limitBytes;
+    }
+
+    void add(int sendBytes) {
+        bytes.addAndGet(sendBytes);
+        count.incrementAndGet();
+        waited.increment();
+    }
+
+    void remove(int sendBytes) {
+        bytes.addAndGet(-sendBytes);
+        count.decrementAndGet();
+    }
+
+    void countRefusedLate() {
+        refusedLate.increment();
+    }
+
+    void countRefusedFull() {
+        refusedFull.increment();
+    }
+
+    void countStoredEarly() {
+        storedEarly.increment();
+    }
+
+    /** Rows of the broker's status; the first has RocketMQ's name, which tools show. */
+    Map<String, String> status() {
+        return Map.of(
+                "sendThreadPoolQueueSize", count.toString(),
+                "apogee.sendsWaiting", count.toString(),
+                "apogee.sendsWaitingBytes", bytes.toString(),
+                "apogee.sendsWaited", waited.toString(),
+                "apogee.sendsRefusedAfterWait", refusedLate.toString(),
+                "apogee.sendsRefusedForMemory", refusedFull.toString(),
+                "apogee.onewaySendsStoredEarly", storedEarly.toString());
+    }
+}
