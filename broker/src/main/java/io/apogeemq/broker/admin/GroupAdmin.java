@@ -102,7 +102,8 @@ public final class GroupAdmin {
         Optional<String> problem =
                 Quota.ATTRIBUTES.contains(key)
                         ? Quota.problem(key, value)
-                        : Optional.of("is not known; known are " + String.join(", ", Quota.ATTRIBUTES));
+                        : Optional.of(
+                                "is not known; known are " + String.join(", ", Quota.ATTRIBUTES));
         if (problem.isPresent()) {
             throw new RequestRefused(
                     ResponseCode.INVALID_PARAMETER,

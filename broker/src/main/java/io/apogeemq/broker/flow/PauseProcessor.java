@@ -41,12 +41,15 @@ final class PauseProcessor implements RequestProcessor {
         String group = header.group();
         String topic = header.topic();
         if (header.readable().isEmpty()) {
-            reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, state(group, topic)));
+            reply.send(
+                    RemotingCommand.response(
+                            ResponseCode.SUCCESS, null, null, state(group, topic)));
             return;
         }
         boolean isReadable = header.readable().equalsIgnoreCase("true");
         if (!isReadable && !header.readable().equalsIgnoreCase("false")) {
-            throw new RequestRefused(ResponseCode.INVALID_PARAMETER, "field 'readable' must be true or false");
+            throw new RequestRefused(
+                    ResponseCode.INVALID_PARAMETER, "field 'readable' must be true or false");
         }
         if (!isMaster) {
             throw new RequestRefused(
@@ -64,6 +67,7 @@ final class PauseProcessor implements RequestProcessor {
     }
 
     private byte[] state(String group, String topic) {
-        return WireJson.bytes(new GroupForbidden(group, topic, !groups.isReadForbidden(group, topic)));
+        return WireJson.bytes(
+                new GroupForbidden(group, topic, !groups.isReadForbidden(group, topic)));
     }
 }

@@ -44,7 +44,8 @@ final class SendAdmission implements RequestProcessor, AutoCloseable {
     @Override
     public void process(RemotingCommand request, Reply reply) throws Exception {
         boolean hasRoom = room.hasRoom();
-        if ((hasRoom && !gates.hasQuotas() && waiting.count() == 0) || !holds(request, reply, hasRoom)) {
+        if ((hasRoom && !gates.hasQuotas() && waiting.count() == 0)
+                || !holds(request, reply, hasRoom)) {
             sends.process(request, reply);
         }
     }
@@ -94,7 +95,10 @@ final class SendAdmission implements RequestProcessor, AutoCloseable {
         try {
             CompletableFuture.allOf(stored).get(STOP_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            log.warn("stopping without storing the one-way sends that wait sends={}", waiting.count(), e);
+            log.warn(
+                    "stopping without storing the one-way sends that wait sends={}",
+                    waiting.count(),
+                    e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

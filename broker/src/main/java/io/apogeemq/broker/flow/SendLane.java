@@ -248,7 +248,11 @@ final class SendLane {
         while (!answered.isEmpty() && nanosLeft(answered.getFirst(), nowNanos) <= -graceNanos) {
             Send late = answered.getFirst();
             shared.waiting().countRefusedLate();
-            refuse(remove(late).reply(), "[TIMEOUT_CLEAN_QUEUE]", cause(), nowNanos - late.arrivedNanos());
+            refuse(
+                    remove(late).reply(),
+                    "[TIMEOUT_CLEAN_QUEUE]",
+                    cause(),
+                    nowNanos - late.arrivedNanos());
         }
     }
 

@@ -48,7 +48,9 @@ final class TopicGates implements TopicChangeListener {
     }
 
     Stream<SendLane> lanesOf(Connection connection) {
-        return gates.values().stream().map(gate -> gate.laneOrNull(connection)).filter(Objects::nonNull);
+        return gates.values().stream()
+                .map(gate -> gate.laneOrNull(connection))
+                .filter(Objects::nonNull);
     }
 
     @Override

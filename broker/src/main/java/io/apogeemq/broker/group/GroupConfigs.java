@@ -339,7 +339,9 @@ public final class GroupConfigs implements StateTable {
                 if (value.has(FORBIDDEN_TOPICS)) {
                     JsonObject topics = value.requireObject(FORBIDDEN_TOPICS);
                     isChanged |=
-                            forbid(entry.key(), topics.toMap(JsonValue::asString, JsonValue::asInt));
+                            forbid(
+                                    entry.key(),
+                                    topics.toMap(JsonValue::asString, JsonValue::asInt));
                 }
             }
             follower.accept(entry.key());

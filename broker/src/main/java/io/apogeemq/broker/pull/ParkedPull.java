@@ -26,7 +26,11 @@ final class ParkedPull {
     private boolean ended;
     private ScheduledFuture<?> deadline;
 
-    ParkedPull(Pull pull, WaitList list, LongPollTable.Continuation continuation, BooleanSupplier isOver) {
+    ParkedPull(
+            Pull pull,
+            WaitList list,
+            LongPollTable.Continuation continuation,
+            BooleanSupplier isOver) {
         this.pull = pull;
         this.list = list;
         this.continuation = continuation;

@@ -55,7 +55,8 @@ public final class PullFeature {
                         host.coldRead(),
                         slavesRead);
         host.live().onChange(() -> pulls.change(config.get()));
-        stats.addStatusRows(() -> Map.of("apogee.pullsThrottled", String.valueOf(pulls.throttled())));
+        stats.addStatusRows(
+                () -> Map.of("apogee.pullsThrottled", String.valueOf(pulls.throttled())));
         host.serve(PULL_MESSAGE, pulls, IO, ANY_ROLE);
         host.serve(LITE_PULL_MESSAGE, pulls, IO, ANY_ROLE);
     }

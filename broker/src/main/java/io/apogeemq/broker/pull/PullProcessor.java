@@ -318,7 +318,9 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         Duration longest = wantsToWait(pull) ? wait(pull) : SHORT_HOLD;
         Duration time = Duration.ofNanos(Math.min(delayNanos, longest.toNanos()));
         // This may be a cold read.
-        connection.ioThread().execute(() -> hold(pull, time, () -> quotas.paceOrNull(group) != pace));
+        connection
+                .ioThread()
+                .execute(() -> hold(pull, time, () -> quotas.paceOrNull(group) != pace));
         return true;
     }
 

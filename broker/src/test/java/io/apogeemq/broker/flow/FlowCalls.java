@@ -43,7 +43,8 @@ public final class FlowCalls {
     }
 
     Answer group(String attributeChange, String value) {
-        var config = SubscriptionGroupConfig.builder("CG").attributes(Map.of(attributeChange, value));
+        var config =
+                SubscriptionGroupConfig.builder("CG").attributes(Map.of(attributeChange, value));
         return broker.call(
                 RemotingCommand.request(
                         RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,
@@ -59,7 +60,9 @@ public final class FlowCalls {
 
     public void set(String setting) {
         byte[] body = setting.getBytes(StandardCharsets.UTF_8);
-        var request = RemotingCommand.request(RequestCode.UPDATE_BROKER_CONFIG, CommandHeader.EMPTY, body);
+        var request =
+                RemotingCommand.request(
+                        RequestCode.UPDATE_BROKER_CONFIG, CommandHeader.EMPTY, body);
         assertEquals(ResponseCode.SUCCESS, broker.call(request).code());
     }
 

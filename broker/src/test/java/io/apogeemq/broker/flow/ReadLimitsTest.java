@@ -84,7 +84,8 @@ class ReadLimitsTest {
 
     @Test
     void anInvalidQuotaIsRefused() {
-        assertTrue(calls.group("+quota.bytesPerSecond", "much").remark().contains("expected a size"));
+        assertTrue(
+                calls.group("+quota.bytesPerSecond", "much").remark().contains("expected a size"));
         assertTrue(calls.group("+quota.messages", "5").remark().contains("is not known"));
     }
 

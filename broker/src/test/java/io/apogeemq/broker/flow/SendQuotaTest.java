@@ -142,7 +142,8 @@ class SendQuotaTest {
     @Test
     void onewaySendsBeyondThatMemoryStopTheirConnectionAndAreAllStored() {
         var mayLeave = new CompletableFuture<Void>();
-        var written = CompletableFuture.runAsync(() -> sendOneway(40, any -> LARGE, mayLeave::join));
+        var written =
+                CompletableFuture.runAsync(() -> sendOneway(40, any -> LARGE, mayLeave::join));
         FlowCalls.until(() -> calls.status("apogee.sendsWaitingBytes") > 12 << 20);
 
         assertEquals(ResponseCode.SUCCESS, get(calls.send("Free", 0, 8)).code());
@@ -183,7 +184,10 @@ class SendQuotaTest {
     void theSendsOfAClosedConnectionAreNotStored() {
         try (var other =
                 new RemotingClient(
-                        ClientConfig.DEFAULT, broker.loops(), ProcessorTable.NONE, ConnectionListener.NONE)) {
+                        ClientConfig.DEFAULT,
+                        broker.loops(),
+                        ProcessorTable.NONE,
+                        ConnectionListener.NONE)) {
             broker.callAsync(other, FlowCalls.request("T", 1, 8));
             calls.awaitWaiting(1);
         }
@@ -228,7 +232,8 @@ class SendQuotaTest {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             for (int number = 1; number <= count; number++) {
                 ByteBuf frame = Unpooled.buffer();
-                encoder.encode(FlowCalls.request("T", number, bytes.applyAsInt(number)).oneway(), frame);
+                encoder.encode(
+                        FlowCalls.request("T", number, bytes.applyAsInt(number)).oneway(), frame);
                 frame.readBytes(socket.getOutputStream(), frame.readableBytes());
             }
             beforeLeaving.run();

@@ -8,6 +8,10 @@ public final class FlowCommands {
     private FlowCommands() {}
 
     public static List<Command> all() {
-        return List.of();
+        return List.of(
+                UpdateQuota.command(),
+                QuotaList.command(),
+                PauseGroup.pause(),
+                PauseGroup.resume());
     }
 }

@@ -1,0 +1,123 @@
+package io.apogeemq.admin.flow;
+
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.Targets;
+import io.apogeemq.client.admin.FlowControl;
+import io.apogeemq.common.group.GroupName;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import org.apache.commons.cli.Options;
+
+/**
+ * Pauses and resumes a group on a topic.
+ *
+ * <p>The retries of all its topics share one retry topic. That is paused, too: otherwise the retries
+ * would go on failing until they are dead letters. It is resumed with the last paused topic.
+ *
+ * <p>Threads: confined to the main thread.
+ */
+final class PauseGroup {
+    private PauseGroup() {}
+
+    static Command pause() {
+        return new Command(
+                Subject.SCALING,
+                "pauseGroup",
+                "stop delivering a topic to a group, and the group's retries",
+                options()
+                        .addOption(
+                                OptionTexts.flag(
+                                        "k",
+                                        "keepRetries",
+                                        "go on delivering the group's retries")),
+                List.of("-g billing -t Orders"),
+                PauseGroup::runPause);
+    }
+
+    static Command resume() {
+        return new Command(
+                Subject.SCALING,
+                "resumeGroup",
+                "deliver a topic to a paused group again",
+                options(),
+                List.of("-g billing -t Orders"),
+                PauseGroup::runResume);
+    }
+
+    private static Options options() {
+        return FlowTargets.options()
+                .addOption(OptionTexts.required("g", "groupName", "name of the group"))
+                .addOption(OptionTexts.required("t", "topic", "name of the topic"));
+    }
+
+    private static void runPause(Invocation call) {
+        String group = call.arguments().require("groupName");
+        String topic = call.arguments().require("topic");
+        Targets targets = FlowTargets.ofTopic(call, topic);
+        FlowTargets.requireGroup(call, targets, group);
+        FlowControl flow = call.admin().flowControl();
+        Map<String, SortedSet<String>> paused = new TreeMap<>();
+        targets.each(
+                address -> {
+                    flow.pause(address, group, topic);
+                    if (!call.arguments().has("keepRetries")) {
+                        flow.pause(address, group, GroupName.retryTopic(group));
+                    }
+                    paused.put(address, flow.pausedTopics(address, group));
+                });
+        report(call, targets, group, paused);
+    }
+
+    /** Asks all masters: the topic may have left a broker, or have been deleted, since the pause. */
+    private static void runResume(Invocation call) {
+        String group = call.arguments().require("groupName");
+        String topic = call.arguments().require("topic");
+        String retries = GroupName.retryTopic(group);
+        Targets targets = FlowTargets.masters(call);
+        FlowTargets.requireGroup(call, targets, group);
+        FlowControl flow = call.admin().flowControl();
+        Map<String, SortedSet<String>> paused = new TreeMap<>();
+        targets.each(
+                address -> {
+                    flow.resume(address, group, topic);
+                    SortedSet<String> left = flow.pausedTopics(address, group);
+                    if (left.equals(Set.of(retries))) {
+                        flow.resume(address, group, retries);
+                        left.clear();
+                    }
+                    paused.put(address, left);
+                });
+        report(call, targets, group, paused);
+    }
+
+    private static void report(
+            Invocation call, Targets targets, String group, Map<String, SortedSet<String>> paused) {
+        call.answer(
+                json -> {
+                    targets.writeDone(json.beginObject()).member("groupName", group);
+                    json.name("pausedTopics").beginObject();
+                    paused.forEach(json::strings);
+                    json.endObject().endObject();
+                },
+                out ->
+                        paused.forEach(
+                                (address, topics) -> out.println(line(group, address, topics))));
+        targets.requireAll();
+    }
+
+    private static String line(String group, String address, Set<String> topics) {
+        return "broker "
+                + address
+                + ": group "
+                + group
+                + (topics.isEmpty()
+                        ? " is not paused"
+                        : " is paused on " + String.join(", ", topics));
+    }
+}

@@ -1,0 +1,111 @@
+package io.apogeemq.admin.flow;
+
+import io.apogeemq.admin.Arguments;
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.Targets;
+import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.client.admin.FlowControl;
+import io.apogeemq.common.config.ByteSize;
+import io.apogeemq.common.topic.Quota;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
+import org.apache.commons.cli.OptionGroup;
+import org.apache.commons.cli.Options;
+
+/** Sets or removes the quota of a topic or a group. Threads: confined to the main thread. */
+final class UpdateQuota {
+    private UpdateQuota() {}
+
+    static Command command() {
+        return new Command(
+                Subject.SCALING,
+                "updateQuota",
+                "limit the sends to a topic or the reads of a group, on each broker",
+                options(),
+                List.of(
+                        "-t Orders --messages 5000 --bytes 10MiB",
+                        "-g billing --messages 200",
+                        "-g billing --messages none"),
+                UpdateQuota::run);
+    }
+
+    private static Options options() {
+        OptionGroup owner =
+                new OptionGroup()
+                        .addOption(OptionTexts.value("t", "topic", "limit the sends to this topic"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "g", "groupName", "limit the reads of this group"));
+        owner.setRequired(true);
+        return FlowTargets.options()
+                .addOptionGroup(owner)
+                .addOption(OptionTexts.value("messages", "messages a second, or none"))
+                .addOption(OptionTexts.value("bytes", "bytes a second, such as 10MiB, or none"));
+    }
+
+    private static void run(Invocation call) {
+        UnaryOperator<Quota> change = change(call.arguments());
+        boolean isTopic = call.arguments().has("topic");
+        String name = call.arguments().require(isTopic ? "topic" : "groupName");
+        Targets targets = isTopic ? FlowTargets.ofTopic(call, name) : FlowTargets.masters(call);
+        if (!isTopic) {
+            FlowTargets.requireGroup(call, targets, name);
+        }
+        FlowControl flow = call.admin().flowControl();
+        List<QuotaRow> rows = new ArrayList<>();
+        targets.each(
+                address ->
+                        rows.add(
+                                isTopic
+                                        ? QuotaRow.ofTopic(
+                                                name,
+                                                address,
+                                                flow.updateTopicQuota(address, name, change))
+                                        : QuotaRow.ofGroup(
+                                                name,
+                                                address,
+                                                flow.updateGroupQuota(address, name, change))));
+        call.answer(
+                json -> targets.writeDone(json.beginObject()).objects("quotas", rows).endObject(),
+                out -> {
+                    if (!rows.isEmpty()) {
+                        QuotaRow.print(out, rows);
+                    }
+                });
+        targets.requireAll();
+    }
+
+    /** A limit that is not given stays as it is. */
+    private static UnaryOperator<Quota> change(Arguments arguments) {
+        OptionalLong messages = limit(arguments, "messages", Quota.MESSAGES);
+        OptionalLong bytes = limit(arguments, "bytes", Quota.BYTES);
+        if (messages.isEmpty() && bytes.isEmpty()) {
+            throw new UsageProblem("give --messages, --bytes or both");
+        }
+        return now ->
+                new Quota(
+                        messages.orElse(now.messagesPerSecond()),
+                        bytes.orElse(now.bytesPerSecond()));
+    }
+
+    private static OptionalLong limit(Arguments arguments, String option, String attribute) {
+        if (!arguments.has(option)) {
+            return OptionalLong.empty();
+        }
+        String text = arguments.require(option);
+        if (text.equals("none")) {
+            return OptionalLong.of(Quota.UNLIMITED);
+        }
+        Optional<String> problem = Quota.problem(attribute, text);
+        if (problem.isPresent()) {
+            throw new UsageProblem("--" + option + " " + problem.get() + ", or none");
+        }
+        return ByteSize.parse(text);
+    }
+}
