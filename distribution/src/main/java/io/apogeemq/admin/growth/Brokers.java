@@ -119,7 +119,7 @@ public final class Brokers {
     }
 
     /** A topic on each of its brokers, by broker name. Refuses one that no plan can change. */
-    SortedMap<String, TopicWork> placement(String topic) {
+    public SortedMap<String, TopicWork> placement(String topic) {
         TopicRouteData route = admin.topics().route(topic);
         if (!route.orderTopicConf().isEmpty()) {
             throw new CommandFailed(
@@ -138,7 +138,7 @@ public final class Brokers {
     }
 
     /** Also the slaves must know plans, since any of them may become the master. */
-    void requireAbleToRecord(Collection<String> brokers) {
+    public void requireAbleToRecord(Collection<String> brokers) {
         brokers.forEach(this::plans);
         for (BrokerNode node : admin.cluster().brokers()) {
             if (!node.isMaster() && brokers.contains(node.brokerName())) {
