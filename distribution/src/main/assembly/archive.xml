@@ -19,6 +19,7 @@
                 <exclude>check-tools</exclude>
                 <exclude>compare-with-apache</exclude>
                 <exclude>compare-with-kafka</exclude>
+                <exclude>compare-peaks</exclude>
                 <exclude>measure.sh</exclude>
                 <exclude>measure-*</exclude>
             </excludes>
