@@ -1,0 +1,171 @@
+package io.apogeemq.broker.lag;
+
+import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.common.group.GroupRetryPolicy;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.protocol.lag.Lag;
+import io.apogeemq.remoting.protocol.topic.DeleteTopicRequestHeader;
+import io.apogeemq.store.RefusingFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+/** Retries count for their group from the failure until they are in its retry topic. */
+class WaitingRetriesTest {
+    private static final int FILE_BYTES = 1 << 20;
+    private static final int FILES_ON_DISK = 16;
+    private static final int ONE_HOUR = 1; // delay levels
+    private static final int FIVE_HOURS = 2;
+    private static final int BY_POLICY = 0;
+
+    @TempDir Path directory;
+    private BrokerFixture broker;
+    private GroupDriver billing;
+    private MessageExt message;
+
+    /** Only log files take space. */
+    private final class SmallDisk extends RefusingFiles {
+        @Override
+        public long totalBytes(Path path) {
+            return (long) FILES_ON_DISK * FILE_BYTES;
+        }
+
+        @Override
+        public long usableBytes(Path path) throws IOException {
+            long used = listFiles(directory.resolve("data/store/commitlog")).size();
+            return Math.max(1, FILES_ON_DISK - used) * FILE_BYTES;
+        }
+    }
+
+    @BeforeEach
+    void start() {
+        broker =
+                new BrokerFixture(
+                        store -> store.toBuilder().checkpointInterval(Duration.ofMillis(50)).build(),
+                        new SmallDisk(),
+                        directory,
+                        "messageDelayLevel=1h 5h",
+                        "mappedFileSizeCommitLog=" + FILE_BYTES,
+                        "cleanResourceInterval=100",
+                        "deleteCommitLogFilesInterval=0",
+                        "flushIntervalCommitLog=20");
+        broker.createTopic("T", 1, 6);
+        broker.send("T", 0);
+        message = broker.pullStored("T", 0, 0).messages().get(0);
+        billing = new GroupDriver(broker, "billing").create();
+    }
+
+    @AfterEach
+    void stop() {
+        broker.close();
+    }
+
+    @Test
+    void countsEachGroupsRetriesUntilTheirLevelDeliversThem() {
+        var audit = new GroupDriver(broker, "audit").create();
+        broker.send("T", 0, "DELAY\0011\2"); // no retry
+        fail(billing, 2, ONE_HOUR);
+        fail(audit, 1, ONE_HOUR);
+        fail(billing, 3, FIVE_HOURS);
+        broker.skip(Duration.ofMinutes(40));
+        fail(billing, 5, ONE_HOUR); // more than are delivered next, so those are subtracted
+        awaitWaitingAndReady(billing, 10, 0);
+        awaitWaitingAndReady(audit, 1, 0);
+
+        broker.skip(Duration.ofMinutes(30));
+        awaitWaitingAndReady(billing, 8, 2);
+        awaitWaitingAndReady(audit, 0, 1);
+
+        broker.restartAfter(Duration.ofHours(1));
+        awaitWaitingAndReady(billing, 3, 7);
+    }
+
+    @Test
+    void countsTheRetriesOfAPolicyUntilTheirTimersFire() {
+        GroupDriver patient = retryingAfter(Duration.ofHours(1));
+        broker.send("T", 0, "TIMER_DELAY_SEC\00136000\2"); // no retry
+        fail(patient, 2, BY_POLICY);
+        broker.skip(Duration.ofMinutes(40));
+        fail(patient, 3, BY_POLICY);
+        awaitWaitingAndReady(patient, 5, 0);
+
+        broker.skip(Duration.ofMinutes(30));
+        awaitWaitingAndReady(patient, 3, 2);
+
+        broker.restart();
+        awaitWaitingAndReady(patient, 3, 2);
+        broker.skip(Duration.ofHours(1));
+        awaitWaitingAndReady(patient, 0, 5);
+    }
+
+    @Test
+    void countsARetryOnceWhileAFullDiskMovesItForward() {
+        GroupDriver patient = retryingAfter(Duration.ofHours(1));
+        fail(patient, 2, BY_POLICY);
+        fail(billing, 3, FIVE_HOURS);
+        awaitWaitingAndReady(patient, 2, 0);
+        broker.createTopic("Bulk", 1, 6);
+
+        long end = status("commitLogMaxOffset");
+        await().atMost(Duration.ofSeconds(60))
+                .pollInterval(Duration.ofMillis(20))
+                .until(
+                        () -> {
+                            broker.send("Bulk", 0, "", new byte[500_000]);
+                            patient.report(); // the count follows each step
+                            return status("commitLogMinOffset") >= end;
+                        });
+
+        awaitWaitingAndReady(patient, 2, 0);
+        awaitWaitingAndReady(billing, 3, 0);
+        broker.restart();
+        awaitWaitingAndReady(patient, 2, 0);
+        awaitWaitingAndReady(billing, 3, 0);
+    }
+
+    @Test
+    void forgetsTheRetriesOfADeletedRetryTopic() {
+        fail(billing, 3, ONE_HOUR);
+        awaitWaitingAndReady(billing, 3, 0);
+
+        billing.ask(RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicRequestHeader("%RETRY%billing"));
+        fail(billing, 1, ONE_HOUR);
+
+        awaitWaitingAndReady(billing, 1, 0);
+    }
+
+    private GroupDriver retryingAfter(Duration delay) {
+        var policy = new GroupRetryPolicy.Exponential(delay.toMillis(), delay.toMillis(), 1);
+        return new GroupDriver(broker, "patient")
+                .create(SubscriptionGroupConfig.builder("patient").groupRetryPolicy(policy).build());
+    }
+
+    private void fail(GroupDriver group, int times, int level) {
+        for (int i = 0; i < times; i++) {
+            group.sendBack(message, level);
+        }
+    }
+
+    private static void awaitWaitingAndReady(GroupDriver group, long waiting, long ready) {
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(
+                        () -> {
+                            Lag lag = group.report().total();
+                            assertEquals(OptionalLong.of(waiting), lag.waitingRetries());
+                            assertEquals(ready, lag.ready());
+                        });
+    }
+
+    private long status(String row) {
+        return Long.parseLong(broker.status().get(row));
+    }
+}

@@ -1,0 +1,2 @@
+/** Tests of the calculation of lag. */
+package io.apogeemq.broker.lag;
