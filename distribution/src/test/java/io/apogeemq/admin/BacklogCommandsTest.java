@@ -54,12 +54,22 @@ class BacklogCommandsTest {
         CommandLineRun preview = done("skipAccumulatedMessage -g skipping -t Skipped --dryRun");
         JsonObject unchanged = json(done("consumerProgress -g skipping --output json"));
         CommandLineRun skip = done("skipAccumulatedMessage -g skipping -t Skipped");
-        JsonObject rewind = json(done("resetOffsetByTime -g skipping -t Skipped -s 0 --dryRun --output json"));
+        JsonObject rewind =
+                json(done("resetOffsetByTime -g skipping -t Skipped -s 0 --dryRun --output json"));
         JsonObject after = json(done("consumerProgress -g skipping --output json"));
 
-        assertTrue(before.outLines().containsAll(List.of("Consume Diff Total: 4", "Ready: 4", "Waiting For Retry: 0")), before.out());
-        assertEquals(List.of("broker-a", "0", "2", "0", "2", "0"), words(preview.outLines().get(1)));
-        assertEquals(List.of("broker-b", "0", "2", "0", "2", "0"), words(preview.outLines().get(2)));
+        assertTrue(
+                before.outLines()
+                        .containsAll(
+                                List.of(
+                                        "Consume Diff Total: 4",
+                                        "Ready: 4",
+                                        "Waiting For Retry: 0")),
+                before.out());
+        assertEquals(
+                List.of("broker-a", "0", "2", "0", "2", "0"), words(preview.outLines().get(1)));
+        assertEquals(
+                List.of("broker-b", "0", "2", "0", "2", "0"), words(preview.outLines().get(2)));
         assertEquals(skip.out() + "Dry run: nothing was changed\n", preview.out());
         assertEquals(4, unchanged.requireLong("readyTotal"));
         assertTrue(unchanged.has("oldestAgeMillis") && unchanged.has("retentionMillis"));
@@ -88,7 +98,12 @@ class BacklogCommandsTest {
                         .build()) {
             await().atMost(PATIENCE).until(() -> consumed.size() >= 4);
             // A commit of the offset that the clone sets would count as having followed it.
-            await().atMost(PATIENCE).until(() -> run("consumerProgress -g copy -t Cloned").out().contains("Diff Total: 0"));
+            await().atMost(PATIENCE)
+                    .until(
+                            () ->
+                                    run("consumerProgress -g copy -t Cloned")
+                                            .out()
+                                            .contains("Diff Total: 0"));
 
             done("cloneGroupOffset -s original -t Cloned -o true -d " + consumer.group());
 
@@ -102,10 +117,13 @@ class BacklogCommandsTest {
         done("updateSubGroup -c DefaultCluster -g idle");
 
         CommandLineRun noOffsets = run("cloneGroupOffset -s idle -d somebody -t Untouched");
-        CommandLineRun noGroup = run("cloneGroupOffset -s somebody -d nobody -t Untouched --dryRun");
+        CommandLineRun noGroup =
+                run("cloneGroupOffset -s somebody -d nobody -t Untouched --dryRun");
 
         assertEquals(1, noOffsets.exitCode());
-        assertTrue(noOffsets.err().contains("group 'idle' has no offsets in topic 'Untouched'"), noOffsets.err());
+        assertTrue(
+                noOffsets.err().contains("group 'idle' has no offsets in topic 'Untouched'"),
+                noOffsets.err());
         assertEquals(1, noGroup.exitCode());
         assertTrue(noGroup.err().contains("[nobody] does not exist"), noGroup.err());
         assertEquals(2, run("cloneGroupOffset -s idle -d idle -t Untouched").exitCode());
@@ -115,7 +133,12 @@ class BacklogCommandsTest {
     private static void prepare(String topic, String group) {
         CommandServer.createTopic(first, topic, 1);
         done("updateSubGroup -c DefaultCluster -g " + group);
-        await().atMost(PATIENCE).until(() -> run("topicRoute -t " + topic).out().matches("(?s)(?=.*broker-a).*broker-b.*"));
+        await().atMost(PATIENCE)
+                .until(
+                        () ->
+                                run("topicRoute -t " + topic)
+                                        .out()
+                                        .matches("(?s)(?=.*broker-a).*broker-b.*"));
         for (String broker : List.of("broker-a", "broker-a", "broker-b", "broker-b")) {
             done("sendMessage -p body -i 0 -t " + topic + " -b " + broker);
         }

@@ -39,7 +39,9 @@ class DueCountsTest {
             }
             for (String topic : TOPICS) {
                 assertTrue(counts.count(topic) >= dueFrom(now, topic, all), "seed " + seed);
-                assertTrue(counts.count(topic) <= dueFrom(now - mostSecondsLate, topic, all), "seed " + seed);
+                assertTrue(
+                        counts.count(topic) <= dueFrom(now - mostSecondsLate, topic, all),
+                        "seed " + seed);
             }
         }
     }

@@ -33,14 +33,27 @@ public record GroupDriver(BrokerFixture broker, String group) {
     }
 
     GroupDriver create(SubscriptionGroupConfig config) {
-        ask(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, SubscriptionGroupConfigJson.toJson(config));
+        ask(
+                RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,
+                SubscriptionGroupConfigJson.toJson(config));
         return this;
     }
 
     public void join(MessageModel model, String topic, String tags) {
-        var subscription = new SubscriptionData(topic, tags, SubscriptionData.TAG, 1, Set.of(), Set.of(), false);
-        var data = new ConsumerData(group, ConsumeType.CONSUME_PASSIVELY, model, ConsumeFrom.CONSUME_FROM_LAST_OFFSET, List.of(subscription), false);
-        ask(RequestCode.HEART_BEAT, new HeartbeatData("client", List.of(), List.of(data), 0, false).toJson());
+        var subscription =
+                new SubscriptionData(
+                        topic, tags, SubscriptionData.TAG, 1, Set.of(), Set.of(), false);
+        var data =
+                new ConsumerData(
+                        group,
+                        ConsumeType.CONSUME_PASSIVELY,
+                        model,
+                        ConsumeFrom.CONSUME_FROM_LAST_OFFSET,
+                        List.of(subscription),
+                        false);
+        ask(
+                RequestCode.HEART_BEAT,
+                new HeartbeatData("client", List.of(), List.of(data), 0, false).toJson());
     }
 
     void leave() {
@@ -48,12 +61,17 @@ public record GroupDriver(BrokerFixture broker, String group) {
     }
 
     public void commit(String topic, int queueId, long offset) {
-        ask(RequestCode.UPDATE_CONSUMER_OFFSET, new UpdateConsumerOffsetRequestHeader(group, topic, queueId, offset));
+        ask(
+                RequestCode.UPDATE_CONSUMER_OFFSET,
+                new UpdateConsumerOffsetRequestHeader(group, topic, queueId, offset));
     }
 
     /** @param level 0: as the group's policy says */
     void sendBack(MessageExt message, int level) {
-        ask(RequestCode.CONSUMER_SEND_MSG_BACK, new ConsumerSendMsgBackRequestHeader(message.physicalOffset(), group, level, "", message.topic(), false, 16));
+        ask(
+                RequestCode.CONSUMER_SEND_MSG_BACK,
+                new ConsumerSendMsgBackRequestHeader(
+                        message.physicalOffset(), group, level, "", message.topic(), false, 16));
     }
 
     public TopicLag in(String topic) {

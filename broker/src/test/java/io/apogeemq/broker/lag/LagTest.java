@@ -32,7 +32,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** The lag that a running broker reports, whatever has happened to the group or its topic. */
 class LagTest {
     private static final long HOUR = Duration.ofHours(1).toMillis();
-    private static final String EVERY_HOUR = String.join(";", IntStream.range(0, 24).mapToObj(Integer::toString).toList());
+    private static final String EVERY_HOUR =
+            String.join(";", IntStream.range(0, 24).mapToObj(Integer::toString).toList());
 
     @TempDir Path directory;
     private BrokerFixture broker;
@@ -55,7 +56,8 @@ class LagTest {
     void start() {
         broker =
                 new BrokerFixture(
-                        store -> store.toBuilder().checkpointInterval(Duration.ofMillis(50)).build(),
+                        store ->
+                                store.toBuilder().checkpointInterval(Duration.ofMillis(50)).build(),
                         new EmptyDisk(),
                         directory,
                         "mappedFileSizeCommitLog=" + (1 << 20),
@@ -117,7 +119,10 @@ class LagTest {
         group.fill("T", 0, 3);
         group.commit("T", 0, 1);
         broker.skip(Duration.ofHours(70));
-        assertEquals(72 * HOUR, group.in("T").lag().retentionMillis().orElseThrow(), "the newest file stays");
+        assertEquals(
+                72 * HOUR,
+                group.in("T").lag().retentionMillis().orElseThrow(),
+                "the newest file stays");
         broker.createTopic("Bulk", 1, 6);
         for (int i = 0; i < 3; i++) {
             broker.send("Bulk", 0, "", new byte[500_000]);
@@ -133,8 +138,13 @@ class LagTest {
         assertEquals(3, group.in("T").lag().oldestAgeMillis().orElseThrow() / HOUR);
         assertEquals(1, behindForApache());
         var skip = new ResetOffsetRequestHeader("T", "CG", 0, -1, -1, true);
-        OffsetMove move = OffsetMoves.fromJson(group.ask(RequestCode.PREVIEW_RESET_OFFSET, skip)).moves().get(0);
-        assertEquals(List.of(OptionalLong.of(1), OptionalLong.of(1)), List.of(move.from(), move.skipped()));
+        OffsetMove move =
+                OffsetMoves.fromJson(group.ask(RequestCode.PREVIEW_RESET_OFFSET, skip))
+                        .moves()
+                        .get(0);
+        assertEquals(
+                List.of(OptionalLong.of(1), OptionalLong.of(1)),
+                List.of(move.from(), move.skipped()));
     }
 
     @Test
@@ -178,7 +188,9 @@ class LagTest {
         long estimate = group.in("T").lag().catchUpMillis().orElseThrow();
         assertTrue(estimate >= 20_000 && estimate < HOUR, "estimate " + estimate);
 
-        group.ask(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, new ResetOffsetRequestHeader("T", "CG", 0, 10, -1, true));
+        group.ask(
+                RequestCode.INVOKE_BROKER_TO_RESET_OFFSET,
+                new ResetOffsetRequestHeader("T", "CG", 0, 10, -1, true));
         group.in("T");
         broker.skip(Duration.ofSeconds(6));
         assertEquals(OptionalLong.of(Lag.NEVER), group.in("T").lag().catchUpMillis());
@@ -226,7 +238,10 @@ class LagTest {
 
     /** As RocketMQ's tools compute it. */
     private long behindForApache() {
-        byte[] body = group.ask(RequestCode.GET_CONSUME_STATS, new GetConsumeStatsRequestHeader("CG", "T", ""));
+        byte[] body =
+                group.ask(
+                        RequestCode.GET_CONSUME_STATS,
+                        new GetConsumeStatsRequestHeader("CG", "T", ""));
         return ConsumeStats.fromJson(body).offsetTable().values().stream()
                 .mapToLong(queue -> queue.brokerOffset() - queue.consumerOffset())
                 .sum();

@@ -39,6 +39,7 @@ class RetentionForecastTest {
     }
 
     private static RetentionForecast at(long nowMillis, double diskRatio) {
-        return new RetentionForecast(RetentionConfig.defaults(), diskRatio, nowMillis, ZoneId.of("UTC"));
+        return new RetentionForecast(
+                RetentionConfig.defaults(), diskRatio, nowMillis, ZoneId.of("UTC"));
     }
 }

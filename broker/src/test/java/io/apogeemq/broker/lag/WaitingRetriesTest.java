@@ -50,7 +50,8 @@ class WaitingRetriesTest {
     void start() {
         broker =
                 new BrokerFixture(
-                        store -> store.toBuilder().checkpointInterval(Duration.ofMillis(50)).build(),
+                        store ->
+                                store.toBuilder().checkpointInterval(Duration.ofMillis(50)).build(),
                         new SmallDisk(),
                         directory,
                         "messageDelayLevel=1h 5h",
@@ -137,7 +138,8 @@ class WaitingRetriesTest {
         fail(billing, 3, ONE_HOUR);
         awaitWaitingAndReady(billing, 3, 0);
 
-        billing.ask(RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicRequestHeader("%RETRY%billing"));
+        billing.ask(
+                RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicRequestHeader("%RETRY%billing"));
         fail(billing, 1, ONE_HOUR);
 
         awaitWaitingAndReady(billing, 1, 0);
@@ -146,7 +148,10 @@ class WaitingRetriesTest {
     private GroupDriver retryingAfter(Duration delay) {
         var policy = new GroupRetryPolicy.Exponential(delay.toMillis(), delay.toMillis(), 1);
         return new GroupDriver(broker, "patient")
-                .create(SubscriptionGroupConfig.builder("patient").groupRetryPolicy(policy).build());
+                .create(
+                        SubscriptionGroupConfig.builder("patient")
+                                .groupRetryPolicy(policy)
+                                .build());
     }
 
     private void fail(GroupDriver group, int times, int level) {

@@ -65,8 +65,12 @@ class ResetPlanTest {
 
     @Test
     void withoutForceAGroupOnlyGoesBack() {
-        assertEquals(List.of("T0 1>1 +0 -0"), moves(RESET, new ResetOffsetRequestHeader("T", "CG", 0, 3, -1, false)));
-        assertEquals(List.of("T1 4>3 +0 -1"), moves(RESET, new ResetOffsetRequestHeader("T", "CG", 1, 3, -1, false)));
+        assertEquals(
+                List.of("T0 1>1 +0 -0"),
+                moves(RESET, new ResetOffsetRequestHeader("T", "CG", 0, 3, -1, false)));
+        assertEquals(
+                List.of("T1 4>3 +0 -1"),
+                moves(RESET, new ResetOffsetRequestHeader("T", "CG", 1, 3, -1, false)));
         assertEquals(List.of(1L, 3L, 0L), offsets());
     }
 
@@ -74,12 +78,17 @@ class ResetPlanTest {
     void doesNotGuessWhatBroadcastingMembersSkip() {
         group.join(MessageModel.BROADCASTING, "T", "*");
 
-        assertEquals(List.of("T0 ?>3 +? -?"), moves(RESET, new ResetOffsetRequestHeader("T", "CG", 0, 3, -1, false)));
+        assertEquals(
+                List.of("T0 ?>3 +? -?"),
+                moves(RESET, new ResetOffsetRequestHeader("T", "CG", 0, 3, -1, false)));
     }
 
     @Test
     void setsTheOffsetOfAQueueThatIsNotReadableYet() {
-        group.ask(RequestCode.UPDATE_AND_CREATE_TOPIC, new CreateTopicRequestHeader("T", "TBW102", 1, 3, 0, "SINGLE_TAG", 0, false, "", false));
+        group.ask(
+                RequestCode.UPDATE_AND_CREATE_TOPIC,
+                new CreateTopicRequestHeader(
+                        "T", "TBW102", 1, 3, 0, "SINGLE_TAG", 0, false, "", false));
 
         moves(RESET, new ResetOffsetRequestHeader("T", "CG", 2, 2, -1, true));
 
@@ -100,7 +109,10 @@ class ResetPlanTest {
         assertEquals(preview, moves(CLONE, clone));
         broker.restart();
         assertEquals(List.of(3L, 2L, 0L), offsets());
-        assertEquals(2, broker.pull("T", 1, 4).number("nextBeginOffset"), "a consumer that was away follows");
+        assertEquals(
+                2,
+                broker.pull("T", 1, 4).number("nextBeginOffset"),
+                "a consumer that was away follows");
     }
 
     @Test
@@ -124,8 +136,12 @@ class ResetPlanTest {
         source.commit("T", 0, 2);
         source.join(MessageModel.CLUSTERING, "T", "*");
 
-        assertEquals(List.of("T0 1>2 +1 -0"), moves(CLONE, new CloneGroupOffsetRequestHeader("source", "CG", "", false)));
-        assertEquals(List.of("Former0 ?>0 +0 -0", "T0 2>2 +0 -0"), moves(CLONE, new CloneGroupOffsetRequestHeader("source", "CG", "", true)));
+        assertEquals(
+                List.of("T0 1>2 +1 -0"),
+                moves(CLONE, new CloneGroupOffsetRequestHeader("source", "CG", "", false)));
+        assertEquals(
+                List.of("Former0 ?>0 +0 -0", "T0 2>2 +0 -0"),
+                moves(CLONE, new CloneGroupOffsetRequestHeader("source", "CG", "", true)));
     }
 
     @Test
@@ -148,7 +164,16 @@ class ResetPlanTest {
     /** Each as "queue from>to +skipped -repeated". */
     private List<String> moves(int code, CommandHeader header) {
         return OffsetMoves.fromJson(group.ask(code, header)).moves().stream()
-                .map(it -> String.format("%s%d %s>%d +%s -%s", it.queue().topic(), it.queue().queueId(), text(it.from()), it.offset(), text(it.skipped()), text(it.repeated())))
+                .map(
+                        it ->
+                                String.format(
+                                        "%s%d %s>%d +%s -%s",
+                                        it.queue().topic(),
+                                        it.queue().queueId(),
+                                        text(it.from()),
+                                        it.offset(),
+                                        text(it.skipped()),
+                                        text(it.repeated())))
                 .toList();
     }
 
@@ -157,6 +182,8 @@ class ResetPlanTest {
     }
 
     private List<Long> offsets() {
-        return group.in("T").queues().stream().map(queue -> queue.progress().consumerOffset()).toList();
+        return group.in("T").queues().stream()
+                .map(queue -> queue.progress().consumerOffset())
+                .toList();
     }
 }

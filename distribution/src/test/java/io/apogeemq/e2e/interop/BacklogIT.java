@@ -2,7 +2,6 @@ package io.apogeemq.e2e.interop;
 
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.e2e.Deadline;
-import io.apogeemq.e2e.ApacheServers;
 import io.apogeemq.e2e.ApacheTools;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OurServers;
@@ -28,7 +27,8 @@ class BacklogIT {
             // The tool finds a group's brokers by its retry topic, which the first member creates.
             done(servers, "updateTopic -c DefaultCluster -t %RETRY%first -r 1 -w 1");
             String at = " -n " + servers.nameServers();
-            tools.awaitPrinted("Consume Diff Total: 3", "consumerProgress -g first -t Backlog" + at);
+            tools.awaitPrinted(
+                    "Consume Diff Total: 3", "consumerProgress -g first -t Backlog" + at);
 
             tools.awaitPrinted("#offset", "skipAccumulatedMessage -g first -t Backlog" + at);
             tools.awaitPrinted("success", "cloneGroupOffset -s first -d second -t Backlog" + at);
@@ -40,20 +40,21 @@ class BacklogIT {
 
     /** For a test that has started Apache's servers anyway. */
     static void checkOurToolOnApache(Servers servers) {
-            prepare(servers);
+        prepare(servers);
 
-            CommandLineRun preview = run(servers, "skipAccumulatedMessage -g first -t Backlog --dryRun");
-            JsonObject before = progress(servers, "first");
-            String text = done(servers, "consumerProgress -g first").out();
-            done(servers, "skipAccumulatedMessage -g first -t Backlog");
-            done(servers, "cloneGroupOffset -s first -d second -t Backlog");
+        CommandLineRun preview =
+                run(servers, "skipAccumulatedMessage -g first -t Backlog --dryRun");
+        JsonObject before = progress(servers, "first");
+        String text = done(servers, "consumerProgress -g first").out();
+        done(servers, "skipAccumulatedMessage -g first -t Backlog");
+        done(servers, "cloneGroupOffset -s first -d second -t Backlog");
 
-            assertEquals(1, preview.exitCode());
-            assertEquals(3, before.requireLong("readyTotal"));
-            assertFalse(before.has("oldestAgeMillis"));
-            assertTrue(text.contains("Waiting For Retry: N/A"), text);
-            assertEquals(0, progress(servers, "first").requireLong("diffTotal"));
-            assertEquals(0, progress(servers, "second").requireLong("diffTotal"));
+        assertEquals(1, preview.exitCode());
+        assertEquals(3, before.requireLong("readyTotal"));
+        assertFalse(before.has("oldestAgeMillis"));
+        assertTrue(text.contains("Waiting For Retry: N/A"), text);
+        assertEquals(0, progress(servers, "first").requireLong("diffTotal"));
+        assertEquals(0, progress(servers, "second").requireLong("diffTotal"));
     }
 
     /** Three messages, a group at their start, and one without offsets. */
@@ -72,7 +73,8 @@ class BacklogIT {
     }
 
     private static JsonObject progress(Servers servers, String group) {
-        return CommandLineRun.json(done(servers, "consumerProgress -t Backlog --output json -g " + group));
+        return CommandLineRun.json(
+                done(servers, "consumerProgress -t Backlog --output json -g " + group));
     }
 
     /** Repeats a command until it succeeds: a broker that has just started can be slow. */

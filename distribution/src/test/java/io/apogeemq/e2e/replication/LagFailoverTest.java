@@ -40,19 +40,28 @@ class LagFailoverTest {
             Traffic traffic = new Traffic(group.nameServers());
             traffic.send(0, 3);
             failAll(group);
-            await().atMost(PATIENCE).until(() -> lagOn("a", group, admin).waitingRetries().orElse(0) >= 3);
+            await().atMost(PATIENCE)
+                    .until(() -> lagOn("a", group, admin).waitingRetries().orElse(0) >= 3);
             traffic.send(3, 2);
-            await().atMost(PATIENCE).until(() -> group.messages(group.member("a"), "Orders", 1) == BORDER + 4);
+            await().atMost(PATIENCE)
+                    .until(() -> group.messages(group.member("a"), "Orders", 1) == BORDER + 4);
             String master = group.member("a").address();
-            admin.backlog().reset(master, new ResetOffsetRequestHeader("Orders", "H", 0, BORDER + 2, -1, true));
-            admin.backlog().cloneOffsets(master, new CloneGroupOffsetRequestHeader("H", "G", "Orders", true));
+            admin.backlog()
+                    .reset(
+                            master,
+                            new ResetOffsetRequestHeader("Orders", "H", 0, BORDER + 2, -1, true));
+            admin.backlog()
+                    .cloneOffsets(
+                            master, new CloneGroupOffsetRequestHeader("H", "G", "Orders", true));
             await().atMost(PATIENCE).until(() -> lagOn("b", group, admin).ready() == 2);
             assertEquals(OptionalLong.empty(), lagOn("b", group, admin).waitingRetries());
 
             group.stop("a");
             group.awaitMaster(group.member("b"), 0);
 
-            await().atMost(PATIENCE).ignoreExceptions().until(() -> lagOn("b", group, admin).waitingRetries().isPresent());
+            await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> lagOn("b", group, admin).waitingRetries().isPresent());
             Lag lag = lagOn("b", group, admin);
             long delayed = group.messages(group.member("b"), TopicName.SCHEDULE, 1) - (BORDER - 1);
             assertEquals(OptionalLong.of(delayed), lag.waitingRetries());
@@ -69,10 +78,23 @@ class LagFailoverTest {
         AgedStore.age(
                 group.config("a", SETTINGS),
                 BORDER,
-                List.of(new NextOffset("Orders", 0, BORDER - 1), new NextOffset(TopicName.SCHEDULE, 0, BORDER - 1)));
+                List.of(
+                        new NextOffset("Orders", 0, BORDER - 1),
+                        new NextOffset(TopicName.SCHEDULE, 0, BORDER - 1)));
         group.startElected("a", SETTINGS);
         await().atMost(PATIENCE)
-                .untilAsserted(() -> group.admin("electMaster", "-a", group.controllerAddress(), "-b", "1", "-bn", "group", "-c", "Cluster"));
+                .untilAsserted(
+                        () ->
+                                group.admin(
+                                        "electMaster",
+                                        "-a",
+                                        group.controllerAddress(),
+                                        "-b",
+                                        "1",
+                                        "-bn",
+                                        "group",
+                                        "-c",
+                                        "Cluster"));
         group.awaitMaster(group.member("a"), 0);
         group.startElected("b", SETTINGS);
         group.awaitSuccessor(group.member("a"));
@@ -89,11 +111,16 @@ class LagFailoverTest {
                         .build()) {
             await(consumer.group())
                     .atMost(PATIENCE)
-                    .until(() -> group.messages(group.member("a"), TopicName.SCHEDULE, 1) >= BORDER + 2);
+                    .until(
+                            () ->
+                                    group.messages(group.member("a"), TopicName.SCHEDULE, 1)
+                                            >= BORDER + 2);
         }
     }
 
     private static Lag lagOn(String member, BrokerGroup group, AdminClient admin) {
-        return Lag.sum(admin.backlog().onBroker(group.member(member).address(), "G", "").stream().map(TopicLag::lag));
+        return Lag.sum(
+                admin.backlog().onBroker(group.member(member).address(), "G", "").stream()
+                        .map(TopicLag::lag));
     }
 }

@@ -31,25 +31,55 @@ class LagBodiesTest {
     @Test
     void aSumKnowsOnlyWhatAllPartsKnowUnlessOneNeverCatchesUp() {
         Lag foreign = Lag.of(new QueueProgress(10, 4, 0, 5));
-        Lag stuck = new Lag(7, 0, 0, 0, OptionalLong.of(2), OptionalLong.of(9), OptionalLong.of(Lag.NEVER), OptionalLong.of(9));
+        Lag stuck =
+                new Lag(
+                        7,
+                        0,
+                        0,
+                        0,
+                        OptionalLong.of(2),
+                        OptionalLong.of(9),
+                        OptionalLong.of(Lag.NEVER),
+                        OptionalLong.of(9));
 
         Lag sum = Lag.sum(Stream.of(foreign, stuck));
 
         OptionalLong unknown = OptionalLong.empty();
-        assertEquals(new Lag(12, 1, 0, 0, unknown, unknown, OptionalLong.of(Lag.NEVER), unknown), sum);
+        assertEquals(
+                new Lag(12, 1, 0, 0, unknown, unknown, OptionalLong.of(Lag.NEVER), unknown), sum);
     }
 
     @Test
     void readsWhatItWrites() {
         for (int i = 0; i < 200; i++) {
             var queue = new QueueLag(i, progress(), lag());
-            var topic = new TopicLag("g", "t", "b", lag(), List.of(queue), random.nextBoolean(), random.nextBoolean(), random.nextBoolean());
+            var topic =
+                    new TopicLag(
+                            "g",
+                            "t",
+                            "b",
+                            lag(),
+                            List.of(queue),
+                            random.nextBoolean(),
+                            random.nextBoolean(),
+                            random.nextBoolean());
             var report = new LagReport(List.of(topic), i / 4.0, random.nextBoolean());
-            var moves = new OffsetMoves(List.of(new OffsetMove(new MessageQueue("t", "b", i), maybe(), number(), maybe(), maybe())));
+            var moves =
+                    new OffsetMoves(
+                            List.of(
+                                    new OffsetMove(
+                                            new MessageQueue("t", "b", i),
+                                            maybe(),
+                                            number(),
+                                            maybe(),
+                                            maybe())));
 
             assertEquals(report, LagReport.fromJson(report.toJson()), "seed " + seed);
             assertEquals(moves, OffsetMoves.fromJson(moves.toJson()), "seed " + seed);
-            assertEquals(moves.withoutDetails(), ResetOffsetBody.fromJson(moves.toJson()), "seed " + seed);
+            assertEquals(
+                    moves.withoutDetails(),
+                    ResetOffsetBody.fromJson(moves.toJson()),
+                    "seed " + seed);
         }
     }
 
@@ -69,7 +99,9 @@ class LagBodiesTest {
     }
 
     private OptionalLong maybe() {
-        return random.nextBoolean() ? OptionalLong.empty() : OptionalLong.of(random.nextBoolean() ? number() : Lag.NEVER);
+        return random.nextBoolean()
+                ? OptionalLong.empty()
+                : OptionalLong.of(random.nextBoolean() ? number() : Lag.NEVER);
     }
 
     private long number() {
