@@ -45,6 +45,11 @@ class OurClientOnApacheIT extends OurClientScenarios {
         super.aQueueStaysInOrderWhenItsBrokerIsKilled();
     }
 
+    @Test
+    void mqadminShowsAndMovesABacklogButNeverInADryRun() {
+        BacklogIT.checkOurToolOnApache(servers);
+    }
+
     private static void assumeBrokerCanRestart() {
         assumeTrue(
                 Runtime.version().feature() < FIRST_JAVA_ON_WHICH_THE_PEER_CANNOT_RESTART,
