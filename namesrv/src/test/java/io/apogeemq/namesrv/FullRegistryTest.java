@@ -93,7 +93,7 @@ class FullRegistryTest {
 
     @Test
     void acceptsThePromisedNumberOfTopicsOfOneBroker() {
-        int promised = RegistryLimits.forHeap((long) HEAP_MEGABYTES << 20).placements();
+        int promised = RegistryLimits.forHeap((long) HEAP_MEGABYTES << 20).topics();
         List<TopicConfig> topics = new ArrayList<>();
         for (int i = 0; i < promised * 9 / 10; i++) { // the JVM gives a little less than its -Xmx
             topics.add(TopicConfig.of("topic-of-some-length-" + i, 4, 4, 6));

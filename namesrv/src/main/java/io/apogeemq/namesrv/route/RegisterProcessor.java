@@ -32,6 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class RegisterProcessor {
     private static final Logger log = LoggerFactory.getLogger(RegisterProcessor.class);
     private static final Duration WARN_PAUSE = Duration.ofMinutes(1);
+    private static final String CONNECTION_CLOSED = "the broker's connection is closed";
     private static final byte[] NO_BODY = {};
     private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(120);
 
@@ -61,6 +62,11 @@ public final class RegisterProcessor {
 
     /** REGISTER_BROKER (103). */
     public void register(RemotingCommand request, Reply reply) {
+        // The broker gave up while this was queued. Work for it would delay its next attempt, too.
+        if (!reply.connection().isOpen()) {
+            reply.fail(ResponseCode.SYSTEM_ERROR, CONNECTION_CLOSED);
+            return;
+        }
         RegisterBrokerRequestHeader header = RegisterBrokerRequestHeader.read(request.fields());
         requireText("brokerName", header.brokerName());
         requireText("brokerAddr", header.brokerAddr());
@@ -90,7 +96,7 @@ public final class RegisterProcessor {
                         removeDead(holder);
                     }
                     if (!broker.connection().isOpen()) { // nothing would remove it again
-                        reply.fail(ResponseCode.SYSTEM_ERROR, "the broker's connection is closed");
+                        reply.fail(ResponseCode.SYSTEM_ERROR, CONNECTION_CLOSED);
                     } else if (isAlive && routes.rivalOf(broker).isPresent()) {
                         refuse(broker, holder, reply);
                     } else {

@@ -19,8 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Returns the route of a topic: GET_ROUTEINFO_BY_TOPIC (105). Usually two map lookups and cached
- * bytes.
+ * Returns the route of a topic: GET_ROUTEINFO_BY_TOPIC (105).
  *
  * <p>Source: wire spec, requests-core, section 7; requests-namesrv, section 6.
  *
@@ -65,8 +64,7 @@ public final class RouteProcessor implements RequestProcessor {
             TopicRouteData route = inZone(snapshot.route(topic, view), header.zoneName());
             body = wantsStandardJson ? route.toJson() : route.toBareKeyJson();
         } else {
-            EncodedRoute route = topic.encoded(snapshot, view);
-            body = wantsStandardJson ? route.standardJson() : route.bareKeyJson();
+            body = RouteJson.of(topic, snapshot, view, wantsStandardJson);
         }
         reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, body));
     }
@@ -95,7 +93,7 @@ public final class RouteProcessor implements RequestProcessor {
         String reason =
                 snapshot.hasBrokers()
                         ? "the topic does not exist (registered broker names: "
-                                + snapshot.groups().size()
+                                + snapshot.groupCount()
                                 + "): create it (mqadmin updateTopic), or send to it if a broker has"
                                 + " autoCreateTopicEnable=true"
                         : "no broker is registered here: start one with namesrvAddr set to this name"

@@ -25,18 +25,25 @@ import java.util.function.Predicate;
  * <p>Threads: immutable.
  */
 final class RouteSnapshot {
-    static final RouteSnapshot EMPTY = new RouteSnapshot(new TreeMap<>(), TopicIndex.EMPTY);
+    static final RouteSnapshot EMPTY = new RouteSnapshot(Map.of(), TopicIndex.EMPTY);
 
-    private final SortedMap<String, BrokerGroup> groups; // by broker name
+    private final Map<String, EncodedGroup> groups; // by broker name; never modified
     private final TopicIndex topics;
 
-    private RouteSnapshot(SortedMap<String, BrokerGroup> groups, TopicIndex topics) {
-        this.groups = Collections.unmodifiableSortedMap(groups);
+    private RouteSnapshot(Map<String, EncodedGroup> groups, TopicIndex topics) {
+        this.groups = groups;
         this.topics = topics;
     }
 
+    /** A sorted copy, by broker name. */
     SortedMap<String, BrokerGroup> groups() {
-        return groups;
+        SortedMap<String, BrokerGroup> sorted = new TreeMap<>();
+        groups.forEach((name, encoded) -> sorted.put(name, encoded.group()));
+        return sorted;
+    }
+
+    int groupCount() {
+        return groups.size();
     }
 
     TopicIndex topics() {
@@ -48,11 +55,15 @@ final class RouteSnapshot {
     }
 
     Optional<BrokerGroup> group(String brokerName) {
-        return Optional.ofNullable(groups.get(brokerName));
+        return Optional.ofNullable(groups.get(brokerName)).map(EncodedGroup::group);
     }
 
     BrokerGroup requireGroup(String brokerName) {
-        BrokerGroup group = groups.get(brokerName);
+        return requireEncodedGroup(brokerName).group();
+    }
+
+    EncodedGroup requireEncodedGroup(String brokerName) {
+        EncodedGroup group = groups.get(brokerName);
         if (group == null) {
             throw new IllegalStateException("broker '" + brokerName + "' has topics but no member");
         }
@@ -62,16 +73,15 @@ final class RouteSnapshot {
     /** Replaces a group, or removes it if it has no members. */
     RouteSnapshot with(BrokerGroup group, TopicIndex changedTopics) {
         String name = group.data().brokerName();
-        boolean isSame =
-                group.equals(groups.get(name)) || group.isEmpty() && !groups.containsKey(name);
+        boolean isSame = group(name).map(group::equals).orElse(group.isEmpty());
         if (isSame) {
             return with(changedTopics);
         }
-        SortedMap<String, BrokerGroup> changed = new TreeMap<>(groups);
+        Map<String, EncodedGroup> changed = new HashMap<>(groups);
         if (group.isEmpty()) {
             changed.remove(name);
         } else {
-            changed.put(name, group);
+            changed.put(name, EncodedGroup.of(group));
         }
         return new RouteSnapshot(changed, changedTopics);
     }
@@ -95,7 +105,7 @@ final class RouteSnapshot {
     /** Broker names by cluster. */
     SortedMap<String, List<String>> clusters() {
         SortedMap<String, List<String>> clusters = new TreeMap<>();
-        groups.forEach(
+        groups().forEach(
                 (name, group) ->
                         clusters.computeIfAbsent(group.cluster(), c -> new ArrayList<>())
                                 .add(name));
@@ -104,7 +114,7 @@ final class RouteSnapshot {
 
     ClusterInfo clusterInfo() {
         Map<String, BrokerData> brokers = new HashMap<>();
-        groups.forEach((name, group) -> brokers.put(name, group.data()));
+        groups.forEach((name, encoded) -> brokers.put(name, encoded.group().data()));
         return new ClusterInfo(brokers, clusters());
     }
 
@@ -113,27 +123,17 @@ final class RouteSnapshot {
         List<BrokerData> brokers = new ArrayList<>();
         Map<String, List<String>> filterServers = new HashMap<>();
         Map<String, TopicQueueMapping> mappings = new HashMap<>();
-        topic.byBroker()
-                .forEach(
-                        (name, placed) -> {
-                            BrokerGroup group = requireGroup(name);
-                            QueueData queuesHere = placed.queues();
-                            queues.add(queuesHere);
-                            brokers.add(seenGroup(topic, group, queuesHere, view));
-                            filterServers.putAll(group.filterServers());
-                            placed.mapping().ifPresent(mapping -> mappings.put(name, mapping));
-                        });
+        for (int i = 0; i < topic.brokerCount(); i++) {
+            TopicOnBroker placed = topic.broker(i);
+            BrokerGroup group = requireGroup(placed.brokerName());
+            queues.add(placed.queues());
+            brokers.add(
+                    view.showsActingMaster(topic.topic(), group, placed)
+                            ? group.withActingMaster()
+                            : group.data());
+            filterServers.putAll(group.filterServers());
+            placed.mapping().ifPresent(mapping -> mappings.put(placed.brokerName(), mapping));
+        }
         return new TopicRouteData(view.orderConf(), queues, brokers, filterServers, mappings);
-    }
-
-    private static BrokerData seenGroup(
-            TopicPlacement topic, BrokerGroup group, QueueData queues, RouteView view) {
-        boolean needsActingMaster =
-                view.withActingMaster()
-                        && group.data().enableActingMaster()
-                        && !group.hasMaster()
-                        && !QueuePermission.isWritable(queues.perm())
-                        && !topic.topic().startsWith(TopicName.SYNC_MEMBER_PREFIX);
-        return needsActingMaster ? group.withActingMaster() : group.data();
     }
 }

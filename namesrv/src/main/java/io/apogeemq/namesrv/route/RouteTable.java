@@ -29,6 +29,7 @@ public final class RouteTable {
     private final BrokerLiveness liveness;
     private final RegistryLimits limits;
     private final WriteBans bans;
+    private final TopicsByBroker placed = new TopicsByBroker();
 
     /** Deleted topics, by brokers that may still have them. Confined to: registry. */
     private final Map<String, Set<String>> unconfirmedDeletions = new HashMap<>();
@@ -203,10 +204,10 @@ public final class RouteTable {
             Optional<TopicOnBroker> knownHere = known.flatMap(t -> t.on(broker.brokerName()));
             boolean isTaken =
                     takesAll ? !knownHere.equals(Optional.of(taken)) : isOther(knownHere, taken);
-            if (knownHere.isEmpty() && topics.placements() >= limits.placements()) {
+            if (knownHere.isEmpty() && !topics.hasRoom(config.topicName(), 1, limits)) {
                 leftOut++;
             } else if (isTaken) {
-                put(config.topicName(), broker.brokerName(), taken, topics);
+                placed.put(config.topicName(), taken, topics);
             }
         }
         return leftOut;
@@ -217,22 +218,12 @@ public final class RouteTable {
         return known.isEmpty() || !known.get().isSameRegistration(taken);
     }
 
-    private static void put(
-            String topic, String brokerName, TopicOnBroker queues, TopicIndex.Edit topics) {
-        topics.put(
-                topics.find(topic)
-                        .map(known -> known.with(brokerName, queues))
-                        .orElseGet(() -> TopicPlacement.of(topic, brokerName, queues)));
-    }
-
     private void dropUnnamed(Registration broker, TopicIndex.Edit topics) {
-        snapshot.topics()
-                .forEach(
-                        topic -> {
-                            if (!broker.topics().topics().containsKey(topic.topic())) {
-                                removeFrom(topic, broker.brokerName(), topics);
-                            }
-                        });
+        for (String topic : placed.of(broker.brokerName())) {
+            if (!broker.topics().topics().containsKey(topic)) {
+                placed.remove(topic, broker.brokerName(), topics);
+            }
+        }
     }
 
     private void dropDeleted(Registration broker, TopicIndex.Edit topics) {
@@ -242,7 +233,7 @@ public final class RouteTable {
         }
         for (String topic : asked) {
             if (!broker.topics().topics().containsKey(topic)) {
-                topics.find(topic).ifPresent(it -> removeFrom(it, broker.brokerName(), topics));
+                placed.remove(topic, broker.brokerName(), topics);
             }
         }
     }
@@ -277,7 +268,7 @@ public final class RouteTable {
         TopicIndex.Edit topics = snapshot.topics().edit();
         if (group.isEmpty()) {
             unconfirmedDeletions.remove(brokerName);
-            snapshot.topics().forEach(topic -> removeFrom(topic, brokerName, topics));
+            placed.of(brokerName).forEach(topic -> placed.remove(topic, brokerName, topics));
         } else if (group.data().enableActingMaster() && !group.hasMaster()) {
             change(brokerName, queues -> queues.closedForWriting(true), topics);
         }
@@ -313,7 +304,7 @@ public final class RouteTable {
     void deleteTopic(String topic, String cluster) {
         List<BrokerGroup> groups =
                 snapshot.topics().find(topic).stream()
-                        .flatMap(placed -> placed.brokerNames().stream())
+                        .flatMap(known -> known.brokerNames().stream())
                         .map(snapshot::requireGroup)
                         .filter(group -> cluster.isEmpty() || group.cluster().equals(cluster))
                         .toList();
@@ -338,7 +329,7 @@ public final class RouteTable {
     void deleteTopic(String topic, Collection<String> brokerNames) {
         TopicIndex.Edit topics = snapshot.topics().edit();
         for (String brokerName : brokerNames) {
-            topics.find(topic).ifPresent(placed -> removeFrom(placed, brokerName, topics));
+            placed.remove(topic, brokerName, topics);
         }
         snapshot = snapshot.with(topics.done());
     }
@@ -350,19 +341,23 @@ public final class RouteTable {
      */
     boolean addTopic(String topic, List<QueueData> queues) {
         TopicIndex.Edit topics = snapshot.topics().edit();
+        Set<String> newBrokers = new HashSet<>();
         for (QueueData here : queues) {
             snapshot.requireGroup(here.brokerName());
+            if (topics.find(topic).flatMap(known -> known.on(here.brokerName())).isEmpty()) {
+                newBrokers.add(here.brokerName());
+            }
+        }
+        if (!newBrokers.isEmpty() && !topics.hasRoom(topic, newBrokers.size(), limits)) {
+            return false;
+        }
+        for (QueueData here : queues) {
             TopicOnBroker added =
                     TopicOnBroker.open(here, Optional.empty())
                             .closedForWriting(bans.contains(here.brokerName()));
-            put(topic, here.brokerName(), added, topics);
+            placed.put(topic, added, topics);
         }
-        TopicIndex changed = topics.done();
-        int before = snapshot.topics().placements();
-        if (changed.placements() > Math.max(before, limits.placements())) {
-            return false;
-        }
-        snapshot = snapshot.with(changed);
+        snapshot = snapshot.with(topics.done());
         for (QueueData here : queues) {
             liveness.members(here.brokerName()).forEach(LiveBroker::mustRegister);
         }
@@ -371,34 +366,14 @@ public final class RouteTable {
 
     private int change(
             String brokerName, UnaryOperator<TopicOnBroker> change, TopicIndex.Edit topics) {
-        List<TopicPlacement> affected = new ArrayList<>();
-        snapshot.topics()
-                .forEach(
-                        topic -> {
-                            if (topic.on(brokerName).isPresent()) {
-                                affected.add(topic);
-                            }
-                        });
-        for (TopicPlacement topic : affected) {
-            TopicOnBroker before = topic.byBroker().get(brokerName);
+        List<String> affected = placed.of(brokerName);
+        for (String topic : affected) {
+            TopicOnBroker before = topics.find(topic).flatMap(it -> it.on(brokerName)).orElseThrow();
             TopicOnBroker after = change.apply(before);
             if (!after.equals(before)) {
-                topics.put(topic.with(brokerName, after));
+                placed.put(topic, after, topics);
             }
         }
         return affected.size();
-    }
-
-    private static void removeFrom(
-            TopicPlacement topic, String brokerName, TopicIndex.Edit topics) {
-        if (topic.on(brokerName).isEmpty()) {
-            return;
-        }
-        Optional<TopicPlacement> left = topic.without(brokerName);
-        if (left.isPresent()) {
-            topics.put(left.get());
-        } else {
-            topics.remove(topic.topic());
-        }
     }
 }

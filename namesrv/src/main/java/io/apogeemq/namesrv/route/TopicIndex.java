@@ -15,15 +15,17 @@ import java.util.function.Consumer;
  * <p>Threads: immutable; an {@link Edit} is confined to the thread that makes it.
  */
 final class TopicIndex {
-    private static final int SHARDS = 512; // a power of two
+    private static final int SHARDS = 4096; // a power of two
 
-    static final TopicIndex EMPTY = new TopicIndex(Collections.nCopies(SHARDS, Map.of()), 0);
+    static final TopicIndex EMPTY = new TopicIndex(Collections.nCopies(SHARDS, Map.of()), 0, 0);
 
     private final List<Map<String, TopicPlacement>> shards;
+    private final int count;
     private final int placements; // topics, counted once per broker
 
-    private TopicIndex(List<Map<String, TopicPlacement>> shards, int placements) {
+    private TopicIndex(List<Map<String, TopicPlacement>> shards, int count, int placements) {
         this.shards = shards;
+        this.count = count;
         this.placements = placements;
     }
 
@@ -54,11 +56,14 @@ final class TopicIndex {
     final class Edit {
         private final List<Map<String, TopicPlacement>> edited = new ArrayList<>(shards);
         private final boolean[] isOwn = new boolean[SHARDS];
+        private int editedCount = count;
         private int editedPlacements = placements;
         private boolean isChanged;
 
-        int placements() {
-            return editedPlacements;
+        /** Whether a topic can be added to this many more brokers. */
+        boolean hasRoom(String topic, int brokers, RegistryLimits limits) {
+            return brokers <= limits.placements() - editedPlacements
+                    && (editedCount < limits.topics() || find(topic).isPresent());
         }
 
         Optional<TopicPlacement> find(String topic) {
@@ -66,7 +71,8 @@ final class TopicIndex {
         }
 
         void put(TopicPlacement topic) {
-            editedPlacements += topic.byBroker().size();
+            editedCount++;
+            editedPlacements += topic.brokerCount();
             forget(ownShard(topic.topic()).put(topic.topic(), topic));
         }
 
@@ -75,13 +81,16 @@ final class TopicIndex {
         }
 
         private void forget(TopicPlacement former) {
-            editedPlacements -= former == null ? 0 : former.byBroker().size();
+            if (former != null) {
+                editedCount--;
+                editedPlacements -= former.brokerCount();
+            }
         }
 
         /** The modified index, or the original one if nothing changed. */
         TopicIndex done() {
             return isChanged
-                    ? new TopicIndex(List.copyOf(edited), editedPlacements)
+                    ? new TopicIndex(List.copyOf(edited), editedCount, editedPlacements)
                     : TopicIndex.this;
         }
 

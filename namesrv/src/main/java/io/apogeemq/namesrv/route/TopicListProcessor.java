@@ -8,6 +8,7 @@ import io.apogeemq.remoting.protocol.namesrv.TopicList;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -41,8 +42,9 @@ public final class TopicListProcessor {
     public void ofCluster(RemotingCommand request, Reply reply) {
         require(rules.get().enableTopicList(), "enableTopicList");
         String cluster = GetTopicsByClusterRequestHeader.read(request.fields()).cluster();
-        List<String> brokerNames = routes.snapshot().clusters().getOrDefault(cluster, List.of());
-        answer(reply, topic -> brokerNames.stream().anyMatch(b -> topic.on(b).isPresent()));
+        Set<String> brokerNames =
+                new HashSet<>(routes.snapshot().clusters().getOrDefault(cluster, List.of()));
+        answer(reply, topic -> topic.brokerNames().stream().anyMatch(brokerNames::contains));
     }
 
     /**

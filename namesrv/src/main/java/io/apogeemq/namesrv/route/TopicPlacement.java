@@ -2,78 +2,95 @@ package io.apogeemq.namesrv.route;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.Collection;
-import java.util.Collections;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
- * A topic and its brokers, at least one. Caches the encoded route until something in it changes.
+ * A topic and its brokers, at least one. A broker takes one element of an array, since a topic may be
+ * on a thousand of them, and each of their registrations copies it.
  *
- * <p>Threads: immutable except for the cached route, which any thread may replace by an equal one.
+ * <p>Threads: immutable.
  */
 final class TopicPlacement {
     private final String topic;
-    private final SortedMap<String, TopicOnBroker> byBroker;
-    private volatile EncodedRoute encoded = EncodedRoute.NONE;
+    private final TopicOnBroker[] brokers; // sorted by name
 
-    private TopicPlacement(String topic, SortedMap<String, TopicOnBroker> byBroker) {
+    private TopicPlacement(String topic, TopicOnBroker... brokers) {
         this.topic = requireNonNull(topic, "topic");
-        this.byBroker = Collections.unmodifiableSortedMap(byBroker);
+        this.brokers = brokers;
     }
 
     /** A topic on its first broker. */
-    static TopicPlacement of(String topic, String brokerName, TopicOnBroker queues) {
-        SortedMap<String, TopicOnBroker> only = new TreeMap<>();
-        only.put(brokerName, queues);
-        return new TopicPlacement(topic, only);
+    static TopicPlacement of(String topic, TopicOnBroker queues) {
+        return new TopicPlacement(topic, queues);
     }
 
     String topic() {
         return topic;
     }
 
-    SortedMap<String, TopicOnBroker> byBroker() {
-        return byBroker;
+    int brokerCount() {
+        return brokers.length;
     }
 
-    Collection<String> brokerNames() {
-        return byBroker.keySet();
+    /** In the order of their names. */
+    TopicOnBroker broker(int index) {
+        return brokers[index];
+    }
+
+    List<String> brokerNames() {
+        return Arrays.stream(brokers).map(TopicOnBroker::brokerName).toList();
     }
 
     Optional<TopicOnBroker> on(String brokerName) {
-        return Optional.ofNullable(byBroker.get(brokerName));
+        int index = indexOf(brokerName);
+        return index < 0 ? Optional.empty() : Optional.of(brokers[index]);
     }
 
     /** The sysFlag, which is the same on all brokers. */
     int topicSysFlag() {
-        return byBroker.get(byBroker.firstKey()).registered().topicSysFlag();
+        return brokers[0].registered().topicSysFlag();
     }
 
-    TopicPlacement with(String brokerName, TopicOnBroker queues) {
-        SortedMap<String, TopicOnBroker> changed = new TreeMap<>(byBroker);
-        changed.put(brokerName, queues);
+    /** Adds a broker, or replaces its queues. */
+    TopicPlacement with(TopicOnBroker queues) {
+        int found = indexOf(queues.brokerName());
+        int index = found < 0 ? ~found : found;
+        TopicOnBroker[] changed = Arrays.copyOf(brokers, brokers.length + (found < 0 ? 1 : 0));
+        if (found < 0) {
+            System.arraycopy(brokers, index, changed, index + 1, brokers.length - index);
+        }
+        changed[index] = queues;
         return new TopicPlacement(topic, changed);
     }
 
     /** Empty if it was on no other broker. */
     Optional<TopicPlacement> without(String brokerName) {
-        SortedMap<String, TopicOnBroker> changed = new TreeMap<>(byBroker);
-        changed.remove(brokerName);
-        return changed.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new TopicPlacement(topic, changed));
+        int index = indexOf(brokerName);
+        if (index < 0) {
+            return Optional.of(this);
+        }
+        TopicOnBroker[] left = Arrays.copyOf(brokers, brokers.length - 1);
+        System.arraycopy(brokers, index + 1, left, index, left.length - index);
+        return left.length == 0 ? Optional.empty() : Optional.of(new TopicPlacement(topic, left));
     }
 
-    /** The encoded route, cached. */
-    EncodedRoute encoded(RouteSnapshot snapshot, RouteView view) {
-        EncodedRoute last = encoded;
-        if (last.isCurrent(this, snapshot, view)) {
-            return last;
+    /** The index of a broker, or the complement of the index that it would get. */
+    private int indexOf(String brokerName) {
+        int low = 0;
+        int high = brokers.length - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            int order = brokers[middle].brokerName().compareTo(brokerName);
+            if (order == 0) {
+                return middle;
+            } else if (order < 0) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
         }
-        EncodedRoute fresh = EncodedRoute.of(this, snapshot, view);
-        encoded = fresh;
-        return fresh;
+        return ~low;
     }
 }

@@ -1,10 +1,13 @@
 package io.apogeemq.namesrv.route;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.namesrv.FakeConnection;
 import io.apogeemq.namesrv.kv.KvConfigs;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
@@ -47,7 +50,7 @@ class RegisterProcessorTest {
     void answersABrokerThatLeftWhileTheHolderOfItsPlaceWasAsked(@TempDir Path directory)
             throws IOException {
         ManualClock clock = new ManualClock();
-        RouteTable routes = new RouteTable(new BrokerLiveness(clock), new RegistryLimits(10, 100));
+        RouteTable routes = new RouteTable(new BrokerLiveness(clock), new RegistryLimits(10, 100, 100));
         routes.register(TestBroker.of("b", 0, "dead:1").registers("x", "y"), false);
         TestReply reply = new TestReply();
         try (RegistryThread registry = new RegistryThread()) {
@@ -71,5 +74,28 @@ class RegisterProcessorTest {
 
             await("else it counts as in flight for ever").until(() -> reply.isAnswered);
         }
+    }
+
+    @Test
+    void skipsARegistrationWhoseBrokerGaveUpWaiting(@TempDir Path directory) throws IOException {
+        ManualClock clock = new ManualClock();
+        RouteTable routes = new RouteTable(new BrokerLiveness(clock), new RegistryLimits(9, 9, 9));
+        TestReply reply = new TestReply();
+        reply.connection().close();
+        try (RegistryThread registry = new RegistryThread()) {
+            RegisterProcessor processor =
+                    new RegisterProcessor(
+                            routes,
+                            KvConfigs.open(directory.resolve("kv.json")),
+                            () -> RouteRules.DEFAULT,
+                            new LifeCheck(registry),
+                            clock);
+
+            // It has no fields, so any attempt to read it would throw.
+            processor.register(
+                    RemotingCommand.request(RequestCode.REGISTER_BROKER, CommandHeader.EMPTY), reply);
+        }
+
+        assertTrue(reply.isAnswered);
     }
 }

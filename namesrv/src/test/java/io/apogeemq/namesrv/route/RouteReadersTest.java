@@ -26,7 +26,7 @@ class RouteReadersTest {
     void neverSeeARouteWhoseBrokersAndQueuesDoNotBelongTogether() throws Exception {
         RouteTable table =
                 new RouteTable(
-                        new BrokerLiveness(new ManualClock()), new RegistryLimits(100, 1_000));
+                        new BrokerLiveness(new ManualClock()), new RegistryLimits(100, 1_000, 1_000));
         AtomicBoolean isDone = new AtomicBoolean();
         ExecutorService readers = Executors.newFixedThreadPool(READERS);
         List<Future<Integer>> reading = new ArrayList<>();
@@ -56,7 +56,7 @@ class RouteReadersTest {
             RouteSnapshot snapshot = table.snapshot();
             Optional<TopicPlacement> topic = snapshot.topics().find("x");
             if (topic.isPresent()) {
-                byte[] json = topic.get().encoded(snapshot, RouteView.PLAIN).standardJson();
+                byte[] json = RouteJson.of(topic.get(), snapshot, RouteView.PLAIN, true);
                 TopicRouteData route = TopicRouteData.fromJson(json);
                 assertEquals(
                         route.queueDatas().stream().map(QueueData::brokerName).toList(),

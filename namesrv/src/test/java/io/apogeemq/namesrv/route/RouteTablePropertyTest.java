@@ -37,7 +37,7 @@ class RouteTablePropertyTest {
     @Property(tries = 1_000)
     void equalsTheModelAfterEveryStep(@ForAll("histories") List<Step> history) {
         BrokerLiveness liveness = new BrokerLiveness(new ManualClock());
-        RouteTable table = new RouteTable(liveness, new RegistryLimits(100, 1_000));
+        RouteTable table = new RouteTable(liveness, new RegistryLimits(100, 1_000, 1_000));
         RegistryModel model = new RegistryModel();
         for (Step step : history) {
             step.effect().accept(table, model);
@@ -72,7 +72,7 @@ class RouteTablePropertyTest {
         expected.forEach(
                 (topic, brokers) -> {
                     TopicPlacement placed = snapshot.topics().find(topic).orElseThrow();
-                    byte[] json = placed.encoded(snapshot, RouteView.PLAIN).standardJson();
+                    byte[] json = RouteJson.of(placed, snapshot, RouteView.PLAIN, true);
                     TopicRouteData route = TopicRouteData.fromJson(json);
                     Map<String, Integer> perms = new TreeMap<>();
                     for (QueueData queues : route.queueDatas()) {

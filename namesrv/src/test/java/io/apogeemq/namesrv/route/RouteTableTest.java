@@ -24,7 +24,7 @@ class RouteTableTest {
 
     private final ManualClock clock = new ManualClock();
     private final BrokerLiveness liveness = new BrokerLiveness(clock);
-    private final RouteTable table = new RouteTable(liveness, new RegistryLimits(3, 12));
+    private final RouteTable table = new RouteTable(liveness, new RegistryLimits(3, 12, 12));
 
     private RegistrationOutcome register(Registration registration) {
         return table.register(registration, false);
@@ -379,27 +379,27 @@ class RouteTableTest {
     }
 
     @Test
-    void encodesARouteAgainOnlyWhenSomethingInItHasChanged() {
-        register(MASTER.registers("x", "y"));
-        byte[] first = encoded("x");
+    void limitsDifferentTopicsAndLetsKnownOnesSpread() {
+        RouteTable small = new RouteTable(liveness, new RegistryLimits(3, 2, 12));
+        small.register(MASTER.registers("x", "y"), false);
 
-        register(TestBroker.of("b2", 0, "h9:1").registers("y", "z"));
-        byte[] afterAnotherBrokerCame = encoded("x");
-        register(SLAVE.registers("x", "y"));
-        byte[] afterASlaveCame = encoded("x");
+        RegistrationOutcome outcome =
+                small.register(TestBroker.of("b2", 0, "h2:1").registers("x", "y", "z"), false);
 
-        assertSame(first, afterAnotherBrokerCame);
-        assertNotSame(first, afterASlaveCame);
-        assertTrue(new String(afterASlaveCame, StandardCharsets.UTF_8).contains("h1:1"));
+        assertEquals(new RegistrationOutcome.Full(1), outcome);
+        assertFalse(small.addTopic("z", List.of(new QueueData("b", 4, 4, 6, 0))));
+        assertEquals(2, small.setClosedForWriting("b", true));
+        small.deleteTopic("y", List.of("b", "b2"));
+        assertTrue(small.addTopic("z", List.of(new QueueData("b", 4, 4, 6, 0))));
     }
 
-    private byte[] encoded(String topic) {
-        RouteSnapshot snapshot = table.snapshot();
-        return snapshot.topics()
-                .find(topic)
-                .orElseThrow()
-                .encoded(snapshot, RouteView.PLAIN)
-                .standardJson();
+    @Test
+    void keepsEqualQueuesOfABrokerOnce() {
+        register(MASTER.registers("x", "y"));
+        table.addTopic("z", List.of(new QueueData("b", 4, 4, 6, 0)));
+
+        assertSame(queues("x", "b"), queues("y", "b"));
+        assertSame(queues("x", "b"), queues("z", "b"));
     }
 
     @Test
