@@ -17,6 +17,8 @@
     <properties>
         <!-- How many queues ManyQueuesIT fills. -->
         <manyQueues>2000</manyQueues>
+        <!-- Whether ManyBrokersIT starts all 1,000 brokers. -->
+        <manyBrokers.full>false</manyBrokers.full>
         <!-- How often FailoverIT plays each fault. -->
         <failover.rounds>1</failover.rounds>
         <!-- SoakIT: how long it runs (0: not at all), messages a second, and the seed of its faults (0: any). -->
@@ -175,6 +177,23 @@
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-dependency-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <!-- For measuring scripts whose load is in the test sources. -->
+                        <id>write-test-class-path</id>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>build-classpath</goal>
+                        </goals>
+                        <configuration>
+                            <outputFile>${project.build.directory}/test-classpath.txt</outputFile>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <executions>
                     <execution>
@@ -191,6 +210,7 @@
                             <redirectTestOutputToFile>true</redirectTestOutputToFile>
                             <systemPropertyVariables>
                                 <manyQueues>${manyQueues}</manyQueues>
+                                <manyBrokers.full>${manyBrokers.full}</manyBrokers.full>
                                 <failover.rounds>${failover.rounds}</failover.rounds>
                                 <soak.minutes>${soak.minutes}</soak.minutes>
                                 <soak.rate>${soak.rate}</soak.rate>
@@ -213,6 +233,7 @@
             <id>nightly</id>
             <properties>
                 <manyQueues>100000</manyQueues>
+                <manyBrokers.full>true</manyBrokers.full>
                 <failover.rounds>10</failover.rounds>
                 <soak.minutes>60</soak.minutes>
             </properties>

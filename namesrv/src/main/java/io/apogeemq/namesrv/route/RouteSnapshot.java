@@ -1,14 +1,11 @@
 package io.apogeemq.namesrv.route;
 
-import io.apogeemq.common.topic.QueuePermission;
-import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicQueueMapping;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -106,9 +103,9 @@ final class RouteSnapshot {
     SortedMap<String, List<String>> clusters() {
         SortedMap<String, List<String>> clusters = new TreeMap<>();
         groups().forEach(
-                (name, group) ->
-                        clusters.computeIfAbsent(group.cluster(), c -> new ArrayList<>())
-                                .add(name));
+                        (name, group) ->
+                                clusters.computeIfAbsent(group.cluster(), c -> new ArrayList<>())
+                                        .add(name));
         return clusters;
     }
 

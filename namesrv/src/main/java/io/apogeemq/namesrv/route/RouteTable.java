@@ -368,7 +368,8 @@ public final class RouteTable {
             String brokerName, UnaryOperator<TopicOnBroker> change, TopicIndex.Edit topics) {
         List<String> affected = placed.of(brokerName);
         for (String topic : affected) {
-            TopicOnBroker before = topics.find(topic).flatMap(it -> it.on(brokerName)).orElseThrow();
+            TopicOnBroker before =
+                    topics.find(topic).flatMap(it -> it.on(brokerName)).orElseThrow();
             TopicOnBroker after = change.apply(before);
             if (!after.equals(before)) {
                 placed.put(topic, after, topics);

@@ -30,7 +30,8 @@ final class TopicsByBroker {
     void put(String topic, TopicOnBroker queues, TopicIndex.Edit index) {
         OfBroker broker =
                 brokers.computeIfAbsent(
-                        queues.brokerName(), name -> new OfBroker(new HashSet<>(), new HashMap<>()));
+                        queues.brokerName(),
+                        name -> new OfBroker(new HashSet<>(), new HashMap<>()));
         if (broker.shared().size() > MAX_SHARED) {
             broker.shared().clear();
         }

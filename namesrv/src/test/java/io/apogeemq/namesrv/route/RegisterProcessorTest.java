@@ -50,7 +50,8 @@ class RegisterProcessorTest {
     void answersABrokerThatLeftWhileTheHolderOfItsPlaceWasAsked(@TempDir Path directory)
             throws IOException {
         ManualClock clock = new ManualClock();
-        RouteTable routes = new RouteTable(new BrokerLiveness(clock), new RegistryLimits(10, 100, 100));
+        RouteTable routes =
+                new RouteTable(new BrokerLiveness(clock), new RegistryLimits(10, 100, 100));
         routes.register(TestBroker.of("b", 0, "dead:1").registers("x", "y"), false);
         TestReply reply = new TestReply();
         try (RegistryThread registry = new RegistryThread()) {
@@ -93,7 +94,8 @@ class RegisterProcessorTest {
 
             // It has no fields, so any attempt to read it would throw.
             processor.register(
-                    RemotingCommand.request(RequestCode.REGISTER_BROKER, CommandHeader.EMPTY), reply);
+                    RemotingCommand.request(RequestCode.REGISTER_BROKER, CommandHeader.EMPTY),
+                    reply);
         }
 
         assertTrue(reply.isAnswered);

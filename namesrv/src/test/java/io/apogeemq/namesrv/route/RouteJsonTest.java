@@ -35,7 +35,8 @@ class RouteJsonTest {
             }
 
             RouteSnapshot snapshot = table.snapshot();
-            RouteView view = new RouteView(random.nextBoolean(), random.nextBoolean() ? text() : "");
+            RouteView view =
+                    new RouteView(random.nextBoolean(), random.nextBoolean() ? text() : "");
             snapshot.topics().forEach(topic -> assertSameBytes(topic, snapshot, view));
         }
     }

@@ -26,7 +26,8 @@ class RouteReadersTest {
     void neverSeeARouteWhoseBrokersAndQueuesDoNotBelongTogether() throws Exception {
         RouteTable table =
                 new RouteTable(
-                        new BrokerLiveness(new ManualClock()), new RegistryLimits(100, 1_000, 1_000));
+                        new BrokerLiveness(new ManualClock()),
+                        new RegistryLimits(100, 1_000, 1_000));
         AtomicBoolean isDone = new AtomicBoolean();
         ExecutorService readers = Executors.newFixedThreadPool(READERS);
         List<Future<Integer>> reading = new ArrayList<>();

@@ -3,7 +3,6 @@ package io.apogeemq.namesrv.route;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,7 +10,6 @@ import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.namesrv.FakeConnection;
 import io.apogeemq.remoting.protocol.route.QueueData;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
