@@ -21,6 +21,8 @@
         <manyBrokers.full>false</manyBrokers.full>
         <!-- How often FailoverIT plays each fault. -->
         <failover.rounds>1</failover.rounds>
+        <!-- Whether GrowthIT runs. -->
+        <growth.live>false</growth.live>
         <!-- SoakIT: how long it runs (0: not at all), messages a second, and the seed of its faults (0: any). -->
         <soak.minutes>0</soak.minutes>
         <soak.rate>2000</soak.rate>
@@ -212,6 +214,7 @@
                                 <manyQueues>${manyQueues}</manyQueues>
                                 <manyBrokers.full>${manyBrokers.full}</manyBrokers.full>
                                 <failover.rounds>${failover.rounds}</failover.rounds>
+                                <growth.live>${growth.live}</growth.live>
                                 <soak.minutes>${soak.minutes}</soak.minutes>
                                 <soak.rate>${soak.rate}</soak.rate>
                                 <soak.seed>${soak.seed}</soak.seed>
@@ -235,6 +238,7 @@
                 <manyQueues>100000</manyQueues>
                 <manyBrokers.full>true</manyBrokers.full>
                 <failover.rounds>10</failover.rounds>
+                <growth.live>true</growth.live>
                 <soak.minutes>60</soak.minutes>
             </properties>
         </profile>
