@@ -98,6 +98,19 @@ final class SimulatedConnection implements Connection {
         isReading = false;
     }
 
+    @Override
+    public void holdAnswers(Runnable work) {
+        isReading = true;
+        try {
+            work.run();
+            heldBack.forEach(socket::send);
+        } catch (StoreException e) {
+            close();
+        }
+        heldBack.clear();
+        isReading = false;
+    }
+
     private void write(RemotingCommand command) {
         ByteBuf frame = Unpooled.buffer();
         encoder.encode(command, frame);
