@@ -42,7 +42,7 @@ import static io.apogeemq.broker.copyjob.CopyRules.invalid;
 
 /**
  * DIVERT_BACKLOG (30063): one record of the journal starts a job for what a group has not consumed, and moves the group behind
- * it. So no crash can leave messages to neither or to both. A repeated request continues that job.
+ * it. So no crash can leave messages to neither or to both. A repeated request continues that job, also after a stop.
  *
  * <p>Threads: the admin executor.
  */
@@ -230,20 +230,22 @@ final class DivertProcessor implements RequestProcessor {
     }
 
     private void start(DivertOrder order, CopyOrder planned) {
-        Map<Integer, Long> ends =
-                planned.ranges().stream()
-                        .collect(Collectors.toMap(CopyRange::queueId, CopyRange::endOffset));
+        Map<Integer, Long> ends = planned.ranges().stream().collect(Collectors.toMap(CopyRange::queueId, CopyRange::endOffset));
         GroupReset reset = offsets.reset(order.group(), order.topic(), ends);
         engine.change(
                 () -> {
-                    List<StateEntry> entries = new ArrayList<>(engine.starting(planned));
-                    if (engine.find(planned.name()).isEmpty()) {
-                        placeTargetGroup(order);
-                        entries.addAll(reset.entries());
+                    Optional<Job> existing = engine.find(planned.name());
+                    if (existing.isPresent()) {
+                        return existing.get().progress().state() == CopyStatus.State.STOPPED
+                                ? engine.restarting(existing.get(), order.messagesPerSecond())
+                                : engine.starting(planned);
                     }
+                    List<StateEntry> entries = new ArrayList<>(engine.starting(planned));
+                    entries.addAll(reset.entries());
+                    placeTargetGroup(order);
                     return entries;
                 });
-        reset.redirectConsumers(wakePulls);
+        wakePulls.accept(order.group(), order.topic());
     }
 
     /** A new consumer starts at the end of a queue unless its group has an offset. That offset precedes the job in the log. */

@@ -140,6 +140,23 @@ public final class CopyEngine implements AutoCloseable {
         return entries;
     }
 
+    /** The entries that let a stopped job go on where it was. */
+    public List<StateEntry> restarting(Job stopped, int messagesPerSecond) {
+        requireRoom(false);
+        JobSpec old = stopped.spec();
+        BitSet used = usedSlots();
+        int slot = used.get(old.slot()) ? used.nextClearBit(0) : old.slot();
+        return List.of(
+                JobTable.entry(new JobSpec(old.order().withRate(messagesPerSecond), Wish.RUN, slot, old.beganMillis(), old.logOffset(), old.redrive())),
+                JobTable.entry(stopped.name(), stopped.progress().resumed(parts.store().offsets().max())));
+    }
+
+    private BitSet usedSlots() {
+        BitSet slots = new BitSet();
+        jobs().stream().filter(job -> !job.hasEnded()).forEach(job -> slots.set(job.spec().slot()));
+        return slots;
+    }
+
     private List<StateEntry> continuing(Job job, CopyOrder order) {
         CopyOrder own = job.spec().order();
         if (!own.sourceBroker().equals(order.sourceBroker())
@@ -177,11 +194,8 @@ public final class CopyEngine implements AutoCloseable {
             CopyOrder order, long beganMillis, Optional<RedriveStatus> redrive) {
         boolean isRedrive = redrive.isPresent();
         requireRoom(isRedrive);
-        List<Job> all = jobs();
-        BitSet slots = new BitSet();
-        all.stream().filter(job -> !job.hasEnded()).forEach(job -> slots.set(job.spec().slot()));
         List<StateEntry> entries = new ArrayList<>();
-        all.stream()
+        jobs().stream()
                 .filter(job -> job.hasEnded() && job.isRedrive() == isRedrive)
                 .sorted(Comparator.comparingLong((Job job) -> job.spec().logOffset()).reversed())
                 .skip((isRedrive ? MAX_ENDED_REDRIVES : MAX_ENDED_OTHERS) - 1)
@@ -192,7 +206,7 @@ public final class CopyEngine implements AutoCloseable {
                         new JobSpec(
                                 order,
                                 Wish.RUN,
-                                slots.nextClearBit(0),
+                                usedSlots().nextClearBit(0),
                                 beganMillis,
                                 logEnd,
                                 redrive)));

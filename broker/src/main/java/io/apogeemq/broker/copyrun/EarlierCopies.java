@@ -56,7 +56,7 @@ final class EarlierCopies {
     }
 
     private void note(RecordScanner record) {
-        long field = record.sourceOffset(); // the field itself, unless that is -1
+        long field = record.preparedTransactionOffset();
         if (CopyMark.isOf(field, spec.slot())
                 && record.physicalOffset() >= spec.logOffset()
                 && CopyMark.range(field) < cursors.size()) {

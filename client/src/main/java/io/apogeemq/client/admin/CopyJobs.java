@@ -71,7 +71,7 @@ public final class CopyJobs {
         act(sourceAddress, CopyJobRequestHeader.RELEASE, name);
     }
 
-    /** Hands the backlog of a group on one broker to a job, or continues that job as {@link #start} does. */
+    /** Hands the backlog of a group on one broker to a job, or continues that job, also after a stop. */
     public CopyStatus divert(String masterAddress, DivertOrder order) {
         var request =
                 RemotingCommand.request(
