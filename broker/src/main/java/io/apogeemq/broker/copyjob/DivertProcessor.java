@@ -230,7 +230,9 @@ final class DivertProcessor implements RequestProcessor {
     }
 
     private void start(DivertOrder order, CopyOrder planned) {
-        Map<Integer, Long> ends = planned.ranges().stream().collect(Collectors.toMap(CopyRange::queueId, CopyRange::endOffset));
+        Map<Integer, Long> ends =
+                planned.ranges().stream()
+                        .collect(Collectors.toMap(CopyRange::queueId, CopyRange::endOffset));
         GroupReset reset = offsets.reset(order.group(), order.topic(), ends);
         engine.change(
                 () -> {

@@ -147,8 +147,16 @@ public final class CopyEngine implements AutoCloseable {
         BitSet used = usedSlots();
         int slot = used.get(old.slot()) ? used.nextClearBit(0) : old.slot();
         return List.of(
-                JobTable.entry(new JobSpec(old.order().withRate(messagesPerSecond), Wish.RUN, slot, old.beganMillis(), old.logOffset(), old.redrive())),
-                JobTable.entry(stopped.name(), stopped.progress().resumed(parts.store().offsets().max())));
+                JobTable.entry(
+                        new JobSpec(
+                                old.order().withRate(messagesPerSecond),
+                                Wish.RUN,
+                                slot,
+                                old.beganMillis(),
+                                old.logOffset(),
+                                old.redrive())),
+                JobTable.entry(
+                        stopped.name(), stopped.progress().resumed(parts.store().offsets().max())));
     }
 
     private BitSet usedSlots() {

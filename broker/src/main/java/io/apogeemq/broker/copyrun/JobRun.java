@@ -87,8 +87,11 @@ final class JobRun {
         this.earlier =
                 new EarlierCopies(store, job.progress().copiesFrom(), spec, selection, cursors);
         this.isFollowing = job.progress().isFollowing();
-        if (job.progress().state() == State.RUNNING && !job.isRedrive() && job.progress().copiesFrom() > store.offsets().max()) {
-            haltedBy = "the store was restored to an earlier time, and may lack copies that the job counts: stop the job";
+        if (job.progress().state() == State.RUNNING
+                && !job.isRedrive()
+                && job.progress().copiesFrom() > store.offsets().max()) {
+            haltedBy =
+                    "the store was restored to an earlier time, and may lack copies that the job counts: stop the job";
         }
         now = retryAt = nextBatchAt = recordedAt = answeredAt = parts.clock().nanoTime();
     }

@@ -20,7 +20,10 @@ class CopyMarkTest {
         for (int i = 0; i < 100_000; i++) {
             int slot = random.nextInt(32);
             int range = random.nextInt(1024);
-            long offset = random.nextBoolean() ? random.nextLong(1L << 50) : (1L << 31) - random.nextInt(-5, 5);
+            long offset =
+                    random.nextBoolean()
+                            ? random.nextLong(1L << 50)
+                            : (1L << 31) - random.nextInt(-5, 5);
             long near = offset + random.nextInt(-(1 << 29), 1 << 29);
 
             long mark = CopyMark.of(slot, range, offset);
@@ -31,12 +34,17 @@ class CopyMarkTest {
             assertEquals(offset, CopyMark.queueOffset(mark, near), seed);
             assertFalse(SourceOffset.isSource(mark), seed);
             assertEquals(0, bytesOfBatchBehind(mark), seed);
-            assertFalse(CopyMark.isOf(SourceOffset.encode(offset), slot) || CopyMark.isOf(SourceOffset.encode(0), slot), seed);
+            assertFalse(
+                    CopyMark.isOf(SourceOffset.encode(offset), slot)
+                            || CopyMark.isOf(SourceOffset.encode(0), slot),
+                    seed);
         }
     }
 
     private static int bytesOfBatchBehind(long field) {
-        int at = RecordLayout.preparedTransactionOffset(RecordLayout.IPV4_HOST_BYTES, RecordLayout.IPV4_HOST_BYTES);
+        int at =
+                RecordLayout.preparedTransactionOffset(
+                        RecordLayout.IPV4_HOST_BYTES, RecordLayout.IPV4_HOST_BYTES);
         ByteBuffer record = ByteBuffer.allocate(RecordLayout.MIN_RECORD_BYTES).putLong(at, field);
         return BatchPlace.bytesBehind(record, 0, record.capacity());
     }

@@ -33,7 +33,6 @@ import io.apogeemq.common.topic.TopicConfig;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.remoting.protocol.copyjob.QueueProgress;
 import io.apogeemq.store.crash.ManualLoops;
 
 /** Two jobs over the same queues during power cuts, on a simulated disk. In the end each has copied every message once. */
@@ -71,8 +70,12 @@ class CopyPowerCutTest {
             runUntil(() -> engine.jobs().stream().allMatch(Job::hasEnded) && isSettled());
 
             for (String target : TARGETS) {
-                assertEquals(all, copies(target).stream().sorted().toList(), target + ", seed " + seed);
-                assertEquals(MESSAGES, engine.find(target).orElseThrow().status().copied(), "seed " + seed);
+                assertEquals(
+                        all, copies(target).stream().sorted().toList(), target + ", seed " + seed);
+                assertEquals(
+                        MESSAGES,
+                        engine.find(target).orElseThrow().status().copied(),
+                        "seed " + seed);
             }
             disk.giveBack();
         }
@@ -105,7 +108,21 @@ class CopyPowerCutTest {
         HostAddress host = EngineFixture.HOST;
         for (int i = 0; i < MESSAGES; i++) {
             var message =
-                    new AppendRequest("Orders", i % QUEUES, 0, 0, i, host, host, 0, 0, ByteBuffer.allocate(0), 0, new byte[0], 0, 0);
+                    new AppendRequest(
+                            "Orders",
+                            i % QUEUES,
+                            0,
+                            0,
+                            i,
+                            host,
+                            host,
+                            0,
+                            0,
+                            ByteBuffer.allocate(0),
+                            0,
+                            new byte[0],
+                            0,
+                            0);
             assertTrue(store.append(message) instanceof AppendOutcome.Appended);
         }
         runUntil(this::isSettled);
@@ -115,14 +132,26 @@ class CopyPowerCutTest {
         loops = new ManualLoops(clock);
         store = MessageStore.open(config, ArrivalListener.NONE, clock, disk, loops).start();
         var jobs = new EngineFixture(store, clock, loops);
-        Stream.of("Orders", "Ordered", "Spread").forEach(it -> jobs.topics().createIfAbsent(TopicConfig.of(it, QUEUES, QUEUES, 6)));
+        Stream.of("Orders", "Ordered", "Spread")
+                .forEach(it -> jobs.topics().createIfAbsent(TopicConfig.of(it, QUEUES, QUEUES, 6)));
         engine = jobs.engine();
     }
 
     private void startJobs() {
-        List<CopyRange> ranges = IntStream.range(0, QUEUES).mapToObj(id -> new CopyRange(id, 0, MESSAGES / QUEUES)).toList();
+        List<CopyRange> ranges =
+                IntStream.range(0, QUEUES)
+                        .mapToObj(id -> new CopyRange(id, 0, MESSAGES / QUEUES))
+                        .toList();
         for (String target : TARGETS) {
-            var order = new CopyOrder(target, EngineFixture.BROKER, "Orders", target, target.equals("Spread"), ranges, RATE);
+            var order =
+                    new CopyOrder(
+                            target,
+                            EngineFixture.BROKER,
+                            "Orders",
+                            target,
+                            target.equals("Spread"),
+                            ranges,
+                            RATE);
             engine.change(() -> engine.starting(order));
         }
     }
@@ -136,7 +165,8 @@ class CopyPowerCutTest {
     }
 
     private boolean isSettled() {
-        return Math.min(store.offsets().dispatched(), store.offsets().flushed()) == store.offsets().max();
+        return Math.min(store.offsets().dispatched(), store.offsets().flushed())
+                == store.offsets().max();
     }
 
     private void runUntil(BooleanSupplier condition) {
@@ -155,7 +185,9 @@ class CopyPowerCutTest {
                     topic,
                     queueId,
                     store.minOffset(topic, queueId),
-                    slice -> SourceRecord.allOf(slice).forEach(copy -> numbers.add(copy.bornTimestamp())));
+                    slice ->
+                            SourceRecord.allOf(slice)
+                                    .forEach(copy -> numbers.add(copy.bornTimestamp())));
         }
         return numbers;
     }

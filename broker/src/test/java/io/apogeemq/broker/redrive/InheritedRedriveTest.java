@@ -47,7 +47,9 @@ class InheritedRedriveTest {
         RedriveStatus complete = writeAsTheOldRelease();
 
         try (BrokerFixture broker = new BrokerFixture(directory)) {
-            List<RedriveStatus> ended = await().atMost(Duration.ofSeconds(60)).until(() -> list(broker), it -> !it.get(1).isRunning());
+            List<RedriveStatus> ended =
+                    await().atMost(Duration.ofSeconds(60))
+                            .until(() -> list(broker), it -> !it.get(1).isRunning());
             broker.restart();
 
             assertEquals(complete, ended.get(0));
@@ -56,16 +58,20 @@ class InheritedRedriveTest {
             assertEquals(ended, list(broker));
             assertEquals(
                     IntStream.range(0, LETTERS).boxed().toList(),
-                    broker.pull("T", 0, 0).messages().stream().map(copy -> (int) copy.body()[0]).toList());
+                    broker.pull("T", 0, 0).messages().stream()
+                            .map(copy -> (int) copy.body()[0])
+                            .toList());
         }
     }
 
     /** The second redrive has recorded two copies, and made four more. */
     private RedriveStatus writeAsTheOldRelease() {
         StoreConfig config = BrokerFixture.config(directory).store();
-        try (MessageStore store = MessageStore.open(config, ArrivalListener.NONE, Clock.SYSTEM).start()) {
+        try (MessageStore store =
+                MessageStore.open(config, ArrivalListener.NONE, Clock.SYSTEM).start()) {
             for (byte i = 0; i < LETTERS; i++) {
-                store.append(AppendRequest.internal(DEAD_LETTERS, HOST, 1, new byte[] {i}, new byte[0]));
+                store.append(
+                        AppendRequest.internal(DEAD_LETTERS, HOST, 1, new byte[] {i}, new byte[0]));
             }
             BrokerFixture.get(store.dispatched().reach(store.offsets().max()));
             var journal = new RedriveJournal(store, HOST);
@@ -74,7 +80,20 @@ class InheritedRedriveTest {
             journal.append(complete);
             for (int i = 0; i < 6; i++) {
                 if (i == 2) {
-                    journal.append(new RedriveStatus(2, order, "here", 3, 0, false, 2, LETTERS, store.offsets().max(), 2, 0, ""));
+                    journal.append(
+                            new RedriveStatus(
+                                    2,
+                                    order,
+                                    "here",
+                                    3,
+                                    0,
+                                    false,
+                                    2,
+                                    LETTERS,
+                                    store.offsets().max(),
+                                    2,
+                                    0,
+                                    ""));
                 }
                 copy(store, i);
             }
@@ -83,7 +102,8 @@ class InheritedRedriveTest {
     }
 
     private static void copy(MessageStore store, long queueOffset) {
-        try (MappedSlice slice = store.record(store.physicalOffset(DEAD_LETTERS, 0, queueOffset)).orElseThrow()) {
+        try (MappedSlice slice =
+                store.record(store.physicalOffset(DEAD_LETTERS, 0, queueOffset)).orElseThrow()) {
             SourceRecord letter = SourceRecord.of(slice);
             Copy copy =
                     Copy.of(letter, "T", 0)
@@ -95,6 +115,7 @@ class InheritedRedriveTest {
 
     private static List<RedriveStatus> list(BrokerFixture broker) {
         var header = new RedriveRequestHeader(RedriveRequestHeader.STATUS, "G");
-        return RedriveList.fromJson(broker.call(RequestCode.REDRIVE_DEAD_LETTERS, header).body()).redrives();
+        return RedriveList.fromJson(broker.call(RequestCode.REDRIVE_DEAD_LETTERS, header).body())
+                .redrives();
     }
 }

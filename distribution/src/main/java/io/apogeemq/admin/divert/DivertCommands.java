@@ -8,6 +8,6 @@ public final class DivertCommands {
     private DivertCommands() {}
 
     public static List<Command> all() {
-        return List.of();
+        return List.of(TopicDivert.command(), ListCopyJobs.command());
     }
 }

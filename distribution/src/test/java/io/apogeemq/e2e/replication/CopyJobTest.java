@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
-import io.apogeemq.common.topic.MessageQueue;
 import java.util.Objects;
 import java.nio.file.Path;
 import java.util.function.Predicate;
@@ -54,7 +53,8 @@ class CopyJobTest {
     private static final int QUEUES = 2;
     private static final int CLOSED = 0;
     private static final int SLOW = 10;
-    private static final String PATIENT = "controllerHeartBeatTimeoutMills=30000"; // no needless election
+    private static final String PATIENT =
+            "controllerHeartBeatTimeoutMills=30000"; // no needless election
 
     @TempDir Path directory;
     private BrokerGroup group;
@@ -103,11 +103,23 @@ class CopyJobTest {
 
     private void sendSpecialMessages() {
         try (Producer producer = new Traffic(group.nameServers()).producer();
-                TransactionProducer transactions = group.transactions(half -> TransactionState.COMMIT)) {
-            producer.send(Message.builder("Orders").tags("big").flag(7).body("compressed ".repeat(2000)).build());
+                TransactionProducer transactions =
+                        group.transactions(half -> TransactionState.COMMIT)) {
+            producer.send(
+                    Message.builder("Orders")
+                            .tags("big")
+                            .flag(7)
+                            .body("compressed ".repeat(2000))
+                            .build());
             producer.send(Message.builder("Orders").delayLevel(1).body("delayed").build());
-            producer.send(Message.builder("Orders").deliverAfter(Duration.ofSeconds(1)).body("timer").build());
-            transactions.send(Message.builder("Orders").body("committed").build(), half -> TransactionState.COMMIT);
+            producer.send(
+                    Message.builder("Orders")
+                            .deliverAfter(Duration.ofSeconds(1))
+                            .body("timer")
+                            .build());
+            transactions.send(
+                    Message.builder("Orders").body("committed").build(),
+                    half -> TransactionState.COMMIT);
         }
     }
 
@@ -140,7 +152,9 @@ class CopyJobTest {
         soon().until(() -> group.messages(target, "Copies", QUEUES) > 2);
 
         BrokerServer next = failOver();
-        soon().until(() -> jobs.start(next.address(), following("other", CopyOrder.UNLIMITED)), Objects::nonNull);
+        soon().until(
+                        () -> jobs.start(next.address(), following("other", CopyOrder.UNLIMITED)),
+                        Objects::nonNull);
         jobs.finish(next.address(), JOB);
 
         assertEquals(300, awaitState(next, State.COMPLETE).copied());
@@ -149,7 +163,12 @@ class CopyJobTest {
 
     @Test
     void theSourceKeepsItsLogOnAFullDiskUntilTheJobIsStopped() {
-        BrokerServer source = startSingle("a", "group", "cleanResourceInterval=100", "deleteCommitLogFilesInterval=1");
+        BrokerServer source =
+                startSingle(
+                        "a",
+                        "group",
+                        "cleanResourceInterval=100",
+                        "deleteCommitLogFilesInterval=1");
         BrokerServer target = startSingle("t", "other", "maxMessageSize=2000");
         createTopics(source, target);
         sendLarge(40);
@@ -169,7 +188,8 @@ class CopyJobTest {
         jobs.forget(target.address(), JOB);
         admin.cluster().updateBrokerConfig(target.address(), Map.of("maxMessageSize", "100000"));
         jobs.start(target.address(), following("group", CopyOrder.UNLIMITED));
-        QueueProgress queue = awaitStatus(target, it -> it.queues().get(0).copied() > 0).queues().get(0);
+        QueueProgress queue =
+                awaitStatus(target, it -> it.queues().get(0).copied() > 0).queues().get(0);
         assertTrue(queue.firstOffset() > 0, queue::toString);
         assertEquals(queue.copied(), queue.targetOffset(queue.nextOffset()));
     }
@@ -177,7 +197,8 @@ class CopyJobTest {
     @Test
     void haltsAtAMessageThatIsTooLargeAndWaitsForAFullTarget() {
         BrokerServer source = startSingle("a", "group");
-        BrokerServer target = startSingle("t", "other", "maxMessageSize=2000", "cleanResourceInterval=100");
+        BrokerServer target =
+                startSingle("t", "other", "maxMessageSize=2000", "cleanResourceInterval=100");
         createTopics(source, target);
         send(0, 4);
         sendLarge(1);
@@ -185,20 +206,27 @@ class CopyJobTest {
 
         jobs.start(target.address(), order);
         String problem = awaitState(target, State.HALTED).problem();
-        assertTrue(problem.matches("message 2 of queue . of topic 'Orders' .*raise maxMessageSize.*"), problem);
+        assertTrue(
+                problem.matches("message 2 of queue . of topic 'Orders' .*raise maxMessageSize.*"),
+                problem);
         assertEquals(1, jobs.holds(source.address()).size());
 
         admin.cluster().updateBrokerConfig(target.address(), Map.of("maxMessageSize", "100000"));
         group.disk("t").fillTo(95);
         group.disk("t").awaitRetention();
         jobs.start(target.address(), order);
-        awaitStatus(target, it -> it.state() == State.RUNNING && it.problem().contains("takes no copies"));
+        awaitStatus(
+                target,
+                it -> it.state() == State.RUNNING && it.problem().contains("takes no copies"));
         group.disk("t").fillTo(10);
         awaitStatus(target, it -> it.copied() == 5 && it.problem().isEmpty());
         assertSameMessages(source, target);
 
         admin.topics().delete(source.address(), "Orders");
-        assertTrue(awaitState(target, State.HALTED).problem().contains("does not exist at the source"));
+        assertTrue(
+                awaitState(target, State.HALTED)
+                        .problem()
+                        .contains("does not exist at the source"));
         assertEquals(List.of(), jobs.holds(source.address()));
         jobs.stop(target.address(), JOB);
         assertEquals("", awaitState(target, State.STOPPED).problem());
@@ -234,7 +262,8 @@ class CopyJobTest {
         send(0, 10);
 
         jobs.start(target.address(), following("other", CopyOrder.UNLIMITED));
-        assertEquals(0, awaitStatus(target, it -> it.problem().contains("too few slaves")).copied());
+        assertEquals(
+                0, awaitStatus(target, it -> it.problem().contains("too few slaves")).copied());
         group.startSlave("b", 1);
 
         awaitStatus(target, it -> it.copied() == 10);
@@ -245,29 +274,63 @@ class CopyJobTest {
         BrokerServer broker = startSingle("a", "group");
         createTopics(broker, broker);
         List<CopyRange> first = List.of(CopyRange.following(0));
-        jobs.start(broker.address(), new CopyOrder(JOB, "gone", "Orders", "Copies", false, first, 0));
+        jobs.start(
+                broker.address(), new CopyOrder(JOB, "gone", "Orders", "Copies", false, first, 0));
 
-        assertRefused("choose another name", new CopyOrder(JOB, "group", "Orders", "Copies", false, first, 0));
-        assertRefused("into itself", new CopyOrder("j", "group", "Orders", "Orders", false, first, 0));
-        assertRefused("does not exist", new CopyOrder("j", "group", "Orders", "Missing", false, first, 0));
-        assertRefused("is internal", new CopyOrder("j", "group", "Orders", TopicName.SCHEDULE, false, first, 0));
-        assertRefused("printable", new CopyOrder("j\n", "group", "Orders", "Copies", false, first, 0));
-        assertRefused("no limit", new CopyOrder("j", "group", "Orders", "Copies", false, first, -1));
-        assertRefused("no queue 2", new CopyOrder("j", "group", "Orders", "Copies", false, List.of(CopyRange.following(2)), 0));
-        assertRefused("one range", new CopyOrder("j", "group", "Orders", "Copies", false, List.of(new CopyRange(0, 2, 1)), 0));
+        assertRefused(
+                "choose another name",
+                new CopyOrder(JOB, "group", "Orders", "Copies", false, first, 0));
+        assertRefused(
+                "into itself", new CopyOrder("j", "group", "Orders", "Orders", false, first, 0));
+        assertRefused(
+                "does not exist",
+                new CopyOrder("j", "group", "Orders", "Missing", false, first, 0));
+        assertRefused(
+                "is internal",
+                new CopyOrder("j", "group", "Orders", TopicName.SCHEDULE, false, first, 0));
+        assertRefused(
+                "printable", new CopyOrder("j\n", "group", "Orders", "Copies", false, first, 0));
+        assertRefused(
+                "no limit", new CopyOrder("j", "group", "Orders", "Copies", false, first, -1));
+        assertRefused(
+                "no queue 2",
+                new CopyOrder(
+                        "j",
+                        "group",
+                        "Orders",
+                        "Copies",
+                        false,
+                        List.of(CopyRange.following(2)),
+                        0));
+        assertRefused(
+                "one range",
+                new CopyOrder(
+                        "j",
+                        "group",
+                        "Orders",
+                        "Copies",
+                        false,
+                        List.of(new CopyRange(0, 2, 1)),
+                        0));
         assertThrows(BrokerRefusedException.class, () -> jobs.forget(broker.address(), JOB));
         awaitStatus(broker, it -> it.problem().contains("broker 'gone' can't be read"));
         assertFalse(jobs.status(broker.address(), "j").isPresent());
     }
 
     private void assertRefused(String reason, CopyOrder order) {
-        var refused = assertThrows(BrokerRefusedException.class, () -> jobs.start(group.member("a").address(), order));
+        var refused =
+                assertThrows(
+                        BrokerRefusedException.class,
+                        () -> jobs.start(group.member("a").address(), order));
         assertTrue(refused.getMessage().contains(reason), refused::getMessage);
     }
 
     private BrokerServer startSingle(String folder, String name, String... settings) {
         BrokerServer broker =
-                group.start(folder, Stream.concat(Stream.of("brokerName=" + name), Stream.of(settings)).toArray(String[]::new));
+                group.start(
+                        folder,
+                        Stream.concat(Stream.of("brokerName=" + name), Stream.of(settings))
+                                .toArray(String[]::new));
         group.awaitMaster(broker, 0);
         return broker;
     }
@@ -302,7 +365,12 @@ class CopyJobTest {
     }
 
     private void sendLarge(int count) {
-        try (Producer producer = Producer.builder().nameServers(group.nameServers()).group("P").noCompression().build()) {
+        try (Producer producer =
+                Producer.builder()
+                        .nameServers(group.nameServers())
+                        .group("P")
+                        .noCompression()
+                        .build()) {
             for (int i = 0; i < count; i++) {
                 producer.send(Message.of("Orders", new byte[90_000]));
             }
@@ -325,10 +393,15 @@ class CopyJobTest {
     private void assertSameMessages(BrokerServer source, BrokerServer target) {
         setTopic(source, "Orders", QueuePermission.READ_WRITE);
         setTopic(target, "Copies", QueuePermission.READ_WRITE);
-        soon().until(() -> group.messages(target, "Copies", QUEUES) >= group.messages(source, "Orders", QUEUES));
+        soon().until(
+                        () ->
+                                group.messages(target, "Copies", QUEUES)
+                                        >= group.messages(source, "Orders", QUEUES));
         List<MessageExt> originals = read("Orders");
         List<MessageExt> copies = read("Copies");
-        assertEquals(originals.stream().map(CopyJobTest::kept).toList(), copies.stream().map(CopyJobTest::kept).toList());
+        assertEquals(
+                originals.stream().map(CopyJobTest::kept).toList(),
+                copies.stream().map(CopyJobTest::kept).toList());
         for (int i = 0; i < originals.size(); i++) {
             assertArrayEquals(originals.get(i).body(), copies.get(i).body());
         }
@@ -348,7 +421,8 @@ class CopyJobTest {
     private List<MessageExt> read(String topic) {
         List<MessageExt> messages = new ArrayList<>();
         TopicReader reader = admin.reader(topic);
-        reader.queues().forEach(queue -> reader.read(queue, 0, reader.maxOffset(queue), messages::add));
+        reader.queues()
+                .forEach(queue -> reader.read(queue, 0, reader.maxOffset(queue), messages::add));
         return messages;
     }
 
@@ -361,6 +435,8 @@ class CopyJobTest {
     }
 
     private static ConditionFactory soon() {
-        return await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20)).ignoreExceptions();
+        return await().atMost(Duration.ofSeconds(60))
+                .pollInterval(Duration.ofMillis(20))
+                .ignoreExceptions();
     }
 }

@@ -19,17 +19,48 @@ class CopyJobBodiesTest {
     @Test
     void readsWhatItWritesAndRefusesDamageWithAReason() {
         for (int i = 0; i < 300; i++) {
-            List<CopyRange> ranges = List.of(CopyRange.following(random.nextInt()), new CopyRange(1, random.nextLong(), random.nextLong()));
-            var order = new CopyOrder(text(), text(), text(), text(), random.nextBoolean(), ranges, random.nextInt());
-            var queue = new QueueProgress(random.nextInt(), random.nextLong(), random.nextLong(), random.nextLong(), random.nextLong());
+            List<CopyRange> ranges =
+                    List.of(
+                            CopyRange.following(random.nextInt()),
+                            new CopyRange(1, random.nextLong(), random.nextLong()));
+            var order =
+                    new CopyOrder(
+                            text(),
+                            text(),
+                            text(),
+                            text(),
+                            random.nextBoolean(),
+                            ranges,
+                            random.nextInt());
+            var queue =
+                    new QueueProgress(
+                            random.nextInt(),
+                            random.nextLong(),
+                            random.nextLong(),
+                            random.nextLong(),
+                            random.nextLong());
             var state = CopyStatus.State.values()[random.nextInt(CopyStatus.State.values().length)];
-            var status = new CopyStatus(order, state, random.nextLong(), random.nextLong(), List.of(queue), text());
+            var status =
+                    new CopyStatus(
+                            order,
+                            state,
+                            random.nextLong(),
+                            random.nextLong(),
+                            List.of(queue),
+                            text());
             var hold = new CopyHold(text(), text(), text(), text(), ranges, random.nextBoolean());
 
             check(new CopyJobList(List.of(status), List.of(hold)), CopyJobList::fromJson);
             check(new QueueBounds(ranges), QueueBounds::fromJson);
             check(
-                    new DivertOrder(text(), text(), text(), text(), random.nextInt(), random.nextBoolean(), random.nextBoolean()),
+                    new DivertOrder(
+                            text(),
+                            text(),
+                            text(),
+                            text(),
+                            random.nextInt(),
+                            random.nextBoolean(),
+                            random.nextBoolean()),
                     DivertOrder::fromJson);
         }
     }
@@ -47,6 +78,8 @@ class CopyJobBodiesTest {
     }
 
     private String text() {
-        return random.ints(random.nextInt(8), 1, 0x500).mapToObj(Character::toString).collect(Collectors.joining());
+        return random.ints(random.nextInt(8), 1, 0x500)
+                .mapToObj(Character::toString)
+                .collect(Collectors.joining());
     }
 }

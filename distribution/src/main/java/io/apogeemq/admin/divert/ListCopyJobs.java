@@ -1,0 +1,98 @@
+package io.apogeemq.admin.divert;
+
+import io.apogeemq.admin.Arguments;
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.remoting.protocol.copyjob.CopyHold;
+import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
+import io.apogeemq.client.admin.CopyJobs;
+import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
+import io.apogeemq.admin.Invocation;
+import java.util.List;
+import java.util.Locale;
+import org.apache.commons.cli.OptionGroup;
+import io.apogeemq.admin.OptionTexts;
+import org.apache.commons.cli.Options;
+import java.io.PrintStream;
+import io.apogeemq.admin.Subject;
+
+/** Shows the copy jobs of a master and what it keeps for those of others, and ends one that its own command can't reach. */
+final class ListCopyJobs {
+    private ListCopyJobs() {}
+
+    static Command command() {
+        OptionGroup changes = new OptionGroup();
+        changes.addOption(OptionTexts.value("x", "stop", "stop the job of this name"));
+        changes.addOption(
+                OptionTexts.value(
+                        "release",
+                        "keep no log for the job of this name, whose own broker is gone"));
+        return new Command(
+                Subject.SCALING,
+                "copyJobs",
+                "show the copy jobs of a broker, and the log that it keeps for others",
+                new Options()
+                        .addOption(OptionTexts.required("b", "brokerAddr", "address of a master"))
+                        .addOptionGroup(changes),
+                List.of("-b 127.0.0.1:10911"),
+                ListCopyJobs::run);
+    }
+
+    private static void run(Invocation call) {
+        Arguments arguments = call.arguments();
+        String address = arguments.require("brokerAddr");
+        CopyJobs jobs = call.admin().copyJobs();
+        arguments.text("stop").ifPresent(name -> stop(jobs, address, name));
+        arguments.text("release").ifPresent(name -> release(jobs, address, name));
+        var all = new CopyJobList(jobs.list(address), jobs.holds(address));
+        call.answer(all, out -> print(all, out));
+    }
+
+    private static void stop(CopyJobs jobs, String address, String name) {
+        if (jobs.stop(address, name).isEmpty()) {
+            throw unknown("job", name);
+        }
+    }
+
+    private static void release(CopyJobs jobs, String address, String name) {
+        if (jobs.holds(address).stream().noneMatch(hold -> hold.job().equals(name))) {
+            throw unknown("hold for a job", name);
+        }
+        jobs.release(address, name);
+    }
+
+    private static CommandFailed unknown(String what, String name) {
+        return new CommandFailed(
+                "the broker has no "
+                        + what
+                        + " named '"
+                        + name
+                        + "'; without options the command lists them");
+    }
+
+    private static void print(CopyJobList all, PrintStream out) {
+        if (all.jobs().isEmpty() && all.holds().isEmpty()) {
+            out.println("no copy jobs");
+        }
+        all.jobs().forEach(job -> out.println(job.order().name() + ": " + words(job)));
+        for (CopyHold hold : all.holds()) {
+            out.println(
+                    hold.job()
+                            + ": holds topic '"
+                            + hold.topic()
+                            + "' for broker '"
+                            + hold.targetBroker()
+                            + "'");
+        }
+    }
+
+    static String words(CopyStatus job) {
+        return job.state().name().toLowerCase(Locale.ROOT)
+                + ", "
+                + job.copied()
+                + " copied, "
+                + job.remaining()
+                + " left"
+                + (job.problem().isEmpty() ? "" : ": " + job.problem());
+    }
+}

@@ -1,0 +1,264 @@
+package io.apogeemq.admin.divert;
+
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.admin.Arguments;
+import java.util.concurrent.atomic.AtomicReference;
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
+import io.apogeemq.remoting.protocol.copyjob.DivertOrder;
+import java.util.function.Function;
+import io.apogeemq.admin.Invocation;
+import java.util.List;
+import java.util.Map;
+import io.apogeemq.admin.OptionTexts;
+import java.util.Optional;
+import io.apogeemq.admin.growth.Plan;
+import io.apogeemq.admin.growth.PlanOptions;
+import io.apogeemq.remoting.protocol.route.QueueData;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.admin.growth.Report;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.TopicConfig;
+import java.util.TreeMap;
+import io.apogeemq.admin.UsageProblem;
+
+import io.apogeemq.admin.growth.Brokers;
+
+/**
+ * Copies the backlog of a group to a new topic with more queues, and lets the group go on with fresh messages. The job on each
+ * broker is all the state there is, so the command can be run again at any point.
+ *
+ * <p>Threads: confined to the main thread.
+ */
+final class TopicDivert {
+    private static final int MAX_QUEUES = 1024;
+
+    private final Arguments arguments;
+    private final PlanOptions options;
+    private final Report report;
+    private final AdminClient admin;
+    private final Brokers brokers;
+    private final String group;
+    private final String topic;
+    private final String targetTopic;
+
+    private TopicDivert(Invocation call) {
+        arguments = call.arguments();
+        options = PlanOptions.read(arguments);
+        group = arguments.require("groupName");
+        topic = arguments.require("topic");
+        targetTopic = arguments.require("toTopic");
+        report = new Report(call);
+        admin = call.admin();
+        brokers = new Brokers(admin);
+    }
+
+    static Command command() {
+        return new Command(
+                Subject.SCALING,
+                "topicDivert",
+                "copy a group's backlog to a new topic with more queues, for a second group",
+                PlanOptions.modes(
+                                "stop copying, release the log, and show the ranges that are left")
+                        .addOption(
+                                OptionTexts.required(
+                                        "g", "groupName", "consumer group that is behind"))
+                        .addOption(OptionTexts.required("t", "topic", "topic with its backlog"))
+                        .addOption(
+                                OptionTexts.required(null, "toTopic", "new topic for the copies"))
+                        .addOption(OptionTexts.value("toGroup", "group that will consume them"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "q", "queues", "queues of the new topic on each broker"))
+                        .addOption(PlanOptions.rateOption())
+                        .addOption(
+                                OptionTexts.flag(
+                                        null,
+                                        "force",
+                                        "also if the group consumes in order, or disk space is short")),
+                List.of(
+                        "-g billing -t orders --toTopic orders-backlog --toGroup billing-backlog -q 32 --dryRun",
+                        "-g billing -t orders --toTopic orders-backlog --toGroup billing-backlog -q 32 --rate 50000",
+                        "-g billing -t orders --toTopic orders-backlog --status"),
+                call -> new TopicDivert(call).run());
+    }
+
+    private void run() {
+        switch (options.mode()) {
+            case RUN, DRY_RUN -> divert();
+            case STATUS -> end(jobs(brokerNames()));
+            case STOP -> stop(brokerNames());
+        }
+    }
+
+    private void divert() {
+        if (!arguments.has("toGroup") || !arguments.has("queues")) {
+            throw new UsageProblem(
+                    "name the group for the new topic (--toGroup) and its number of queues (-q)");
+        }
+        int queues = arguments.intOr("queues", 0, 1, MAX_QUEUES);
+        var order =
+                new DivertOrder(
+                        group,
+                        topic,
+                        arguments.require("toGroup"),
+                        targetTopic,
+                        options.rate(),
+                        arguments.has("force"),
+                        false);
+        List<String> names = List.copyOf(brokers.placement(topic).keySet());
+        brokers.requireAbleToRecord(names);
+        DivertJobs started = jobs(names);
+        DivertJobs planned =
+                each(
+                        names,
+                        address -> Optional.of(admin.copyJobs().divert(address, order.asDryRun())));
+        if (started.isEmpty()) {
+            requireNew(planned);
+        }
+        report.show(plan(order, queues, planned));
+        if (options.mode() == PlanOptions.Mode.DRY_RUN) {
+            report.endDryRun();
+            return;
+        }
+        report.step(0);
+        for (String name : names) {
+            if (!started.has(name)) {
+                report.retrying(
+                        () -> brokers.tell(name, address -> createTarget(address, order, queues)));
+            }
+        }
+        report.step(1);
+        for (String name : names) {
+            report.retrying(
+                    () -> brokers.tell(name, address -> admin.copyJobs().divert(address, order)));
+        }
+        report.step(2);
+        DivertJobs ended = awaitEnd(names);
+        end(ended);
+        if (!ended.isComplete()) {
+            throw new CommandFailed(
+                    "the backlog is not copied completely; run the command again to continue");
+        }
+    }
+
+    private void requireNew(DivertJobs planned) {
+        if (!admin.topics().groups(topic).contains(group)) {
+            throw new CommandFailed(
+                    "group '"
+                            + group
+                            + "' does not consume topic '"
+                            + topic
+                            + "'; 'mqadmin consumerProgress' shows the groups");
+        }
+        if (planned.remaining() == 0) {
+            throw new CommandFailed(
+                    "group '" + group + "' has no backlog in topic '" + topic + "'");
+        }
+        if (admin.topics().findRoute(targetTopic).isPresent()
+                && admin.topics().stats(targetTopic).offsetTable().values().stream()
+                        .anyMatch(queue -> queue.maxOffset() > queue.minOffset())) {
+            throw new CommandFailed(
+                    "topic '" + targetTopic + "' has messages already: name a new topic");
+        }
+    }
+
+    private Plan plan(DivertOrder order, int queues, DivertJobs planned) {
+        String rate =
+                options.rate() == PlanOptions.NO_LIMIT
+                        ? "as fast as possible"
+                        : options.rate() + " a second on each broker";
+        return new Plan(
+                "divert the backlog of group '%s' from topic '%s' to '%s'"
+                        .formatted(group, topic, targetTopic),
+                List.of(
+                        "create topic '%s' with %d queues and group '%s' on %s"
+                                .formatted(
+                                        targetTopic,
+                                        queues,
+                                        order.targetGroup(),
+                                        planned.brokerNames()),
+                        "move group '%s' behind its backlog, and start the copy jobs"
+                                .formatted(group),
+                        "copy %d messages, %s".formatted(planned.remaining(), rate)),
+                List.of(
+                        "producers: nothing",
+                        "group '%s' reaches fresh messages within about 30 s; what it has fetched already may be processed twice"
+                                .formatted(group),
+                        "group '%s' gets the backlog from topic '%s', out of order; give it the same filter"
+                                .formatted(order.targetGroup(), targetTopic),
+                        "brokers keep the backlog until it is copied, even if their disks fill"));
+    }
+
+    /** A topic that exists keeps its attributes, and a group its settings. */
+    private void createTarget(String address, DivertOrder order, int queues) {
+        admin.topics()
+                .update(
+                        address,
+                        TopicConfig.of(targetTopic, queues, queues, QueuePermission.READ_WRITE));
+        Map<String, SubscriptionGroupConfig> groups = admin.cluster().contents(address).groups();
+        if (!groups.containsKey(order.targetGroup())) {
+            SubscriptionGroupConfig first =
+                    groups.getOrDefault(group, SubscriptionGroupConfig.named(group));
+            admin.groups()
+                    .update(
+                            address,
+                            SubscriptionGroupConfig.builder(order.targetGroup())
+                                    .retryMaxTimes(first.retryMaxTimes())
+                                    .groupRetryPolicy(first.groupRetryPolicy())
+                                    .build());
+        }
+    }
+
+    private void stop(List<String> names) {
+        for (String name : names) {
+            report.retrying(
+                    () -> brokers.tell(name, address -> admin.copyJobs().stop(address, jobName())));
+        }
+        report.await(() -> jobs(names).unended());
+        end(jobs(names));
+    }
+
+    private DivertJobs awaitEnd(List<String> names) {
+        var latest = new AtomicReference<DivertJobs>();
+        report.await(
+                () -> {
+                    latest.set(jobs(names));
+                    return latest.get().uncopied();
+                });
+        return latest.get();
+    }
+
+    private void end(DivertJobs jobs) {
+        jobs.lines().forEach(report::say);
+        report.end(jobs.state(), jobs.summary(targetTopic), jobs::write);
+    }
+
+    /** The target has the jobs even if the source was deleted. */
+    private List<String> brokerNames() {
+        return Stream.of(topic, targetTopic)
+                .flatMap(name -> admin.topics().findRoute(name).stream())
+                .flatMap(route -> route.queueDatas().stream())
+                .map(QueueData::brokerName)
+                .distinct()
+                .toList();
+    }
+
+    private String jobName() {
+        return DivertOrder.jobName(group, topic, targetTopic);
+    }
+
+    private DivertJobs jobs(List<String> names) {
+        return each(names, address -> admin.copyJobs().status(address, jobName()));
+    }
+
+    private DivertJobs each(List<String> names, Function<String, Optional<CopyStatus>> request) {
+        SortedMap<String, Optional<CopyStatus>> jobs = new TreeMap<>();
+        names.forEach(name -> jobs.put(name, brokers.ask(name, request)));
+        return new DivertJobs(jobs);
+    }
+}
