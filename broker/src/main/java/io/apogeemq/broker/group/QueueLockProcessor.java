@@ -41,8 +41,8 @@ public final class QueueLockProcessor {
         keeper.requireReady();
         LockBatchRequestBody wanted = read(request);
 
-        List<MessageQueue> held =
-                locks.lock(wanted.consumerGroup(), wanted.clientId(), wanted.mqSet());
+        List<MessageQueue> open = wanted.mqSet().stream().filter(this::isOpen).toList();
+        List<MessageQueue> held = locks.lock(wanted.consumerGroup(), wanted.clientId(), open);
         keeper.locked(
                 wanted.with(held),
                 reply,
@@ -52,6 +52,11 @@ public final class QueueLockProcessor {
                                 null,
                                 null,
                                 new LockBatchResponseBody(held).toJson()));
+    }
+
+    /** Apache's 5.x client ignores a route without readable queues, and would renew for ever. */
+    private boolean isOpen(MessageQueue queue) {
+        return topics.find(queue.topic()).map(it -> it.isReadable() || it.isWritable()).orElse(true);
     }
 
     /** The request with the queues of this broker only. Its names are kept, so they are bounded. */
