@@ -61,6 +61,27 @@ start_broker() { # store directory, broker settings...
     await_line "$work/broker.out"
 }
 
+start_apache() { # broker settings...; needs $peer, the file with its class path
+    rm -f "$work/ns.out" "$work/broker.out"
+    mkdir -p "$work/home/conf"
+    printf 'listenPort=%s\n' $ns_port >"$work/ns.conf"
+    printf '%s\n' brokerName=apache listenPort=$port namesrvAddr=127.0.0.1:$ns_port \
+        brokerIP1=127.0.0.1 "storePathRootDir=$work/apache" diskMaxUsedSpaceRatio=95 "$@" >"$work/broker.conf"
+    common="-Duser.home=$work/home -Drocketmq.home.dir=$work/home -Drocketmq.broker.diskSpaceWarningLevelRatio=0.97"
+    # shellcheck disable=SC2086  # a list of options
+    ROCKETMQ_HOME=$work/home $java $common -Xms256m -Xmx256m -cp "$(cat "${peer:?}")" \
+        org.apache.rocketmq.namesrv.NamesrvStartup -c "$work/ns.conf" >"$work/ns.out" 2>&1 &
+    running="$running $!"
+    await_line "$work/ns.out"
+    # shellcheck disable=SC2086
+    ROCKETMQ_HOME=$work/home $java $common -Xms1g -Xmx1g -XX:MaxDirectMemorySize=1g -XX:+UseG1GC \
+        -cp "$(cat "${peer:?}")" org.apache.rocketmq.broker.BrokerStartup -c "$work/broker.conf" \
+        >"$work/broker.out" 2>&1 &
+    broker=$!
+    running="$broker $running"
+    await_line "$work/broker.out"
+}
+
 await() { # command: repeats it until it succeeds, for a minute at most
     deadline=$(($(date +%s) + 60))
     until "$@"; do
