@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.flow.FlowCalls;
+import io.apogeemq.broker.replication.PausingSlave;
 import io.apogeemq.remoting.code.ResponseCode;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sends while the disk does not keep up. */
+/** Sends while the disk or a slave does not keep up. */
 class SlowDiskTest {
     private static final int BYTES = 400_000;
     private static final int SENDS = 30;
@@ -52,6 +54,27 @@ class SlowDiskTest {
         disk.heal();
 
         assertAllStoredInOrder(sends);
+    }
+
+    @Test
+    void aSlowSlaveMakesSendsWaitUntilItIsGone() throws IOException {
+        broker =
+                new BrokerFixture(
+                        directory,
+                        "brokerRole=SYNC_MASTER",
+                        "haMaxTimeSlaveNotCatchup=600000",
+                        FlowCalls.PATIENT);
+        calls = new FlowCalls(broker);
+        calls.topic("T", "");
+        try (PausingSlave slave = new PausingSlave(broker)) {
+            FlowCalls.until(() -> get(calls.send("Probe", 0, 8)).code() == ResponseCode.SUCCESS);
+            slave.pause();
+
+            IntStream.range(0, SENDS).forEach(n -> calls.send("T", n, BYTES));
+
+            assertTrue(calls.status("apogee.sendsWaiting") > 0);
+        }
+        assertEquals(IntStream.range(0, SENDS).boxed().toList(), calls.stored("T", SENDS));
     }
 
     @Test

@@ -56,7 +56,9 @@ public final class QueueLockProcessor {
 
     /** Apache's 5.x client ignores a route without readable queues, and would renew for ever. */
     private boolean isOpen(MessageQueue queue) {
-        return topics.find(queue.topic()).map(it -> it.isReadable() || it.isWritable()).orElse(true);
+        return topics.find(queue.topic())
+                .map(it -> it.isReadable() || it.isWritable())
+                .orElse(true);
     }
 
     /** The request with the queues of this broker only. Its names are kept, so they are bounded. */

@@ -33,7 +33,8 @@ public final class PeakLoad {
 
     public static void main(String[] args) throws IOException, InterruptedException {
         PeakLoad load =
-                new PeakLoad(Integer.parseInt(args[0]), Duration.ofSeconds(Long.parseLong(args[1])));
+                new PeakLoad(
+                        Integer.parseInt(args[0]), Duration.ofSeconds(Long.parseLong(args[1])));
         switch (args[2]) {
             case "peaks" -> load.peaks(Double.parseDouble(args[3]));
             case "offer" -> load.offer(Double.parseDouble(args[3]));
@@ -65,7 +66,8 @@ public final class PeakLoad {
     }
 
     /** Returns the goodput. */
-    private double measure(String phase, BusyTopic busy, QuietTopic quiet) throws InterruptedException {
+    private double measure(String phase, BusyTopic busy, QuietTopic quiet)
+            throws InterruptedException {
         pause(SETTLING);
         BusyTopic.Counts before = busy.counts();
         int firstQuiet = quiet.sent();
@@ -86,7 +88,8 @@ public final class PeakLoad {
         Meter read = new Meter();
         for (int queue = 0; queue < BusyTopic.QUEUES; queue++) {
             RawFrames.Template pull = RawFrames.pull(BusyTopic.NAME, "weak", queue, 32, 15_000);
-            threads.start("read", () -> QuietTopic.follow(broker, pull, 0, message -> read.done(1)));
+            threads.start(
+                    "read", () -> QuietTopic.follow(broker, pull, 0, message -> read.done(1)));
         }
         pause(SETTLING);
         long before = read.total();

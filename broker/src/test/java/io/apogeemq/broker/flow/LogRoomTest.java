@@ -1,0 +1,99 @@
+package io.apogeemq.broker.flow;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.common.concurrent.ManualClock;
+import io.apogeemq.common.concurrent.OffsetWatermark;
+import io.apogeemq.store.flush.FlushBacklog;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Test;
+
+class LogRoomTest {
+    private static final long MIB = 1 << 20;
+    private static final long START = 5L << 31;
+
+    private final ManualClock clock = new ManualClock();
+    private final OffsetWatermark confirmed = new OffsetWatermark("confirmed", START);
+    private final Log log = new Log();
+    // Nobody waits in these tests, so the scheduler never starts its thread.
+    private final LogRoom room =
+            new LogRoom(
+                    log,
+                    confirmed,
+                    () -> true,
+                    64 * MIB,
+                    Executors.newScheduledThreadPool(0),
+                    clock);
+
+    @Test
+    void theWindowFollowsWhatIsConfirmedInTime() {
+        fillAndConfirm(10 * MIB, 1);
+        assertEquals(4 * MIB, (double) room.windowBytes(), 10);
+
+        fillAndConfirm(MIB / 2, 1);
+        assertEquals(LogRoom.MIN_WINDOW_BYTES, room.windowBytes());
+
+        fillAndConfirm(1000 * MIB, 3);
+        assertEquals(8 * MIB, room.windowBytes());
+        fillAndConfirm(1000 * MIB, 10);
+        assertEquals(64 * MIB, room.windowBytes());
+    }
+
+    @Test
+    void theFlushIsHurriedFromHalfTheLimitAndAReserveLiesBeyondIt() {
+        writeConfirmed(31 * MIB);
+        assertTrue(room.hasRoom());
+        assertFalse(log.isHurried);
+
+        writeConfirmed(MIB);
+        assertTrue(room.hasRoom());
+        assertTrue(log.isHurried);
+
+        writeConfirmed(32 * MIB);
+        assertFalse(room.hasRoom());
+        assertTrue(room.hasReserve());
+
+        writeConfirmed(16 * MIB);
+        assertFalse(room.hasReserve());
+    }
+
+    private void fillAndConfirm(long bytesPerSecond, int rounds) {
+        for (int round = 0; round < rounds; round++) {
+            long bytes = room.windowBytes();
+            log.written += bytes;
+            assertFalse(room.hasRoom());
+            clock.advance(Duration.ofNanos(bytes * 1_000_000_000 / bytesPerSecond));
+            log.forced = log.written;
+            confirmed.advance(log.written);
+        }
+    }
+
+    private void writeConfirmed(long bytes) {
+        log.written += bytes;
+        confirmed.advance(log.written);
+    }
+
+    private static final class Log implements FlushBacklog {
+        long written = START;
+        long forced = START;
+        boolean isHurried;
+
+        @Override
+        public long writtenOffset() {
+            return written;
+        }
+
+        @Override
+        public long forcedOffset() {
+            return forced;
+        }
+
+        @Override
+        public void hurry() {
+            isHurried = true;
+        }
+    }
+}
