@@ -31,7 +31,9 @@ class BacklogIT {
                     "Consume Diff Total: 3", "consumerProgress -g first -t Backlog" + at);
 
             tools.awaitPrinted("#offset", "skipAccumulatedMessage -g first -t Backlog" + at);
-            tools.awaitPrinted("success", "cloneGroupOffset -s first -d second -t Backlog" + at);
+            // It does not end its line, so the end of its output is found by that of a second command.
+            String clone = "cloneGroupOffset -s first -d second -t Backlog" + at;
+            tools.awaitPrinted("offset success", clone + "\ntopicList" + at);
 
             assertEquals(0, progress(servers, "first").requireLong("diffTotal"));
             assertEquals(0, progress(servers, "second").requireLong("diffTotal"));
