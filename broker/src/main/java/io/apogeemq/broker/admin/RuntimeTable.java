@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  * The state of a broker as names and values, in the format of RocketMQ's tools. Our own rows begin
  * with {@code apogee.}.
  *
- * <p>Requests are not queued, so the rows about thread pool queues, which tools expect, are zero.
+ * <p>Only sends wait, so the other rows about thread pool queues, which tools expect, are zero.
  *
  * <p>Source: broker spec, "Statistics", section 1.
  *
@@ -205,7 +205,7 @@ public final class RuntimeTable {
 
     private void addQueues(SortedMap<String, String> rows) {
         for (String pool : new String[] {"send", "pull", "litePull", "query", "ack"}) {
-            put(rows, pool + "ThreadPoolQueueSize", 0);
+            rows.putIfAbsent(pool + "ThreadPoolQueueSize", "0");
             put(rows, pool + "ThreadPoolQueueCapacity", 0);
             put(rows, pool + "ThreadPoolQueueHeadWaitTimeMills", 0);
         }

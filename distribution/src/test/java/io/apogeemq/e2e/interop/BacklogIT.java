@@ -31,7 +31,8 @@ class BacklogIT {
                     "Consume Diff Total: 3", "consumerProgress -g first -t Backlog" + at);
 
             tools.awaitPrinted("#offset", "skipAccumulatedMessage -g first -t Backlog" + at);
-            // It does not end its line, so the end of its output is found by that of a second command.
+            // It does not end its line, so the end of its output is found by that of a second
+            // command.
             String clone = "cloneGroupOffset -s first -d second -t Backlog" + at;
             tools.awaitPrinted("offset success", clone + "\ntopicList" + at);
 
