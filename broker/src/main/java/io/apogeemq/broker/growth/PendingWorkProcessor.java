@@ -108,7 +108,10 @@ final class PendingWorkProcessor implements RequestProcessor {
                 byQueue(config, id -> store.nextOffset(topic, id)),
                 sharing,
                 broadcasting,
-                names.stream().filter(group -> groups.locks().isLocked(group, topic)).toList());
+                names.stream().filter(group -> groups.locks().isLocked(group, topic)).toList(),
+                names.stream()
+                        .filter(group -> groups.configs().isReadForbidden(group, topic))
+                        .toList());
     }
 
     private static List<Long> byQueue(TopicConfig topic, IntToLongFunction offset) {

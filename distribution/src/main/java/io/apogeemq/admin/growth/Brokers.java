@@ -191,6 +191,13 @@ public final class Brokers {
         copyGroups(groups, from, to);
     }
 
+    /** Keeps paused groups from reading a topic on a broker that has just got it. */
+    void copyPauses(TopicWork topic, String to) {
+        for (String group : topic.paused()) {
+            tell(to, address -> admin.flowControl().pause(address, group, topic.topic()));
+        }
+    }
+
     /** Gives a broker the settings of those groups that it does not know yet. */
     void copyGroups(Collection<String> groups, String from, String to) {
         if (groups.isEmpty() || from.equals(to)) {

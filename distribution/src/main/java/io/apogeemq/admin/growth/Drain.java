@@ -62,7 +62,7 @@ final class Drain implements Operation {
 
     private List<Step> steps() {
         return List.of(
-                Step.of("keep new topics and queues of other plans away from it", plan -> plan),
+                Step.of("record the drain, so that no other plan gives it queues", plan -> plan),
                 Step.of(
                         "expand the topics that are nowhere else to '%s', then register it as read-only"
                                 .formatted(target),

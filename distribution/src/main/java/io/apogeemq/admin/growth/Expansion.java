@@ -173,6 +173,10 @@ final class Expansion implements Operation {
     private TopicChange change(String broker, Queues wanted, int firstNewQueue) {
         SortedMap<String, TopicWork> placement = placement();
         placement.forEach((from, work) -> brokers.copyGroups(work, from, broker));
+        String first = recorded.plan().brokers().get(0);
+        if (firstNewQueue == 0 && placement.keySet().containsAll(List.of(first, broker))) {
+            brokers.copyPauses(placement.get(first), broker);
+        }
         List<Long> offsets =
                 IntStream.range(0, Math.max(wanted.read(), wanted.write()))
                         .mapToObj(
@@ -181,7 +185,7 @@ final class Expansion implements Operation {
                                                 ? GroupOffsets.NONE
                                                 : GroupOffsets.BEGIN_IF_NONE)
                         .toList();
-        String model = placement.containsKey(broker) ? broker : recorded.plan().brokers().get(0);
+        String model = placement.containsKey(broker) ? broker : first;
         return new TopicChange(
                 wanted.applyTo(brokers.topic(model, topic).config()),
                 groups(placement).stream().map(group -> new GroupOffsets(group, offsets)).toList());

@@ -276,17 +276,32 @@ final class Move implements Operation {
         recorded.await(this::heldLocks);
     }
 
-    /** An orderly consumer with a lock may still be at work on messages that it has fetched. */
+    /**
+     * An orderly consumer with a lock may still be at work on messages that it has fetched, unless its
+     * group has consumed them all. Locks of a closed topic are not renewed.
+     */
     private Remaining heldLocks() {
+        TopicWork work = brokers.topic(source, topic);
+        List<Long> ends = recorded.numbers(COPIED_BELOW);
         return Remaining.of(
-                brokers.topic(source, topic).locking().stream()
-                        .map(it -> new Remaining(1, "group '" + it + "' holds queue locks"))
+                work.locking().stream()
+                        .filter(group -> work.unread(work.offsetsOf(group), ends) > 0)
+                        .map(
+                                it ->
+                                        new Remaining(
+                                                1,
+                                                "group '"
+                                                        + it
+                                                        + "' holds queue locks, for up to a minute"))
                         .toList());
     }
 
     private TopicChange opening() {
         TopicWork work = brokers.topic(source, topic);
-        brokers.copyGroups(work, source, target);
+        if (recorded.stepOn(target) < TARGET_OPEN) {
+            brokers.copyGroups(work, source, target);
+            brokers.copyPauses(work, target);
+        }
         return new TopicChange(
                 work.config().withPerm(perm),
                 work.groups().stream().filter(GroupOffsets::hasAny).map(this::translate).toList());

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 /** What an {@link Operation} uses during one run of mqadmin. */
 record Session(Brokers brokers, Report report, PlanOptions options, Arguments arguments) {
     /** How long a send that has passed the broker's checks may take to be stored. */
-    private static final Duration SEND_TIME = Duration.ofSeconds(3);
+    private static final Duration SEND_TIME = Duration.ofSeconds(2);
 
     static Session of(Invocation call) {
         PlanOptions options = PlanOptions.read(call.arguments());

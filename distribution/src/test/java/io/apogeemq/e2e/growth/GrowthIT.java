@@ -121,7 +121,8 @@ class GrowthIT {
         List<String> words = new ArrayList<>(List.of(install.script("mqadmin").toString()));
         words.addAll(List.of(command.split(" ", -1)));
         try (OsProcess mqadmin =
-                OsProcess.start("mqadmin", folder, Map.of("NAMESRV_ADDR", namesrv.address()), words)) {
+                OsProcess.start(
+                        "mqadmin", folder, Map.of("NAMESRV_ADDR", namesrv.address()), words)) {
             mqadmin.awaitLine(line -> line.startsWith(step), step);
             mqadmin.kill();
         }

@@ -17,6 +17,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.growth.TopicWork;
+import io.apogeemq.remoting.protocol.topic.TopicConfigList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -121,6 +129,27 @@ class BrokerDrainTest {
 
         assertEquals(dead, sorted(cluster.history(GrowingCluster.DEAD_LETTERS)));
         assertEquals(List.of(), cluster.admin().copyJobs().list(cluster.master("b")));
+    }
+
+    @Test
+    void seesMoreTopicsThanOneAnswerHolds() {
+        List<TopicConfig> many =
+                IntStream.range(0, 1100).mapToObj(i -> TopicConfig.of("T" + i, 1, 1, 6)).toList();
+        var request =
+                RemotingCommand.request(
+                        RequestCode.UPDATE_AND_CREATE_TOPIC_LIST,
+                        CommandHeader.EMPTY,
+                        new TopicConfigList(many).toJson());
+        String a = cluster.master("a");
+        cluster.admin().connections().call(a, request, Deadline.LONG).join().release();
+
+        assertEquals(
+                sorted(
+                        Stream.concat(
+                                        Stream.of("Orders"),
+                                        many.stream().map(TopicConfig::topicName))
+                                .toList()),
+                cluster.admin().growth().topics(a).stream().map(TopicWork::topic).toList());
     }
 
     @Test

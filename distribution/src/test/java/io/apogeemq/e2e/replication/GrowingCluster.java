@@ -262,6 +262,8 @@ final class GrowingCluster implements AutoCloseable {
             long from =
                     offsets(queue.brokerName(), group, topic).getOrDefault(queue.queueId(), end);
             reader.read(queue, from, end, message -> bodies.add(text(message.body())));
+            contents.commit(
+                    group, topic, queue.queueId(), from); // follows a reset, as a pull would
             contents.commit(group, topic, queue.queueId(), end);
         }
         return bodies;

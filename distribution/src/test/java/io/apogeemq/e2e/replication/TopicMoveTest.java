@@ -13,6 +13,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
+import io.apogeemq.remoting.protocol.lock.LockBatchResponseBody;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +66,64 @@ class TopicMoveTest {
         assertEquals(unread, cluster.consume("G", "Orders"));
         assertEquals(List.of(), cluster.plans("a"));
         assertEquals(List.of(), cluster.admin().copyJobs().list(cluster.master("b")));
+    }
+
+    @Test
+    void runningItAgainLeavesTheOffsetsAtTheTargetAlone() {
+        List<String> sent = cluster.send("Orders", 2);
+        cluster.run(MOVE);
+        assertEquals(sent, cluster.consume("G", "Orders"));
+
+        cluster.run(MOVE);
+
+        assertEquals(List.of(), cluster.consume("G", "Orders"));
+    }
+
+    @Test
+    void aPausedGroupStaysPausedOnNewBrokers() {
+        var flow = cluster.admin().flowControl();
+        flow.pause(cluster.master("a"), "G", "Orders");
+
+        cluster.run(MOVE + " --finish");
+        cluster.start("c");
+        cluster.run("topicExpand -t Orders -b c");
+
+        assertEquals(Set.of("Orders"), flow.pausedTopics(cluster.master("b"), "G"));
+        assertEquals(Set.of("Orders"), flow.pausedTopics(cluster.master("c"), "G"));
+    }
+
+    @Test
+    void waitsForTheLocksOfAGroupThatIsBehindAndDoesNotRenewThem() {
+        cluster.send("Orders", 1);
+        assertEquals(1, lock().size());
+
+        cluster.runUntil("Step 5", MOVE);
+
+        cluster.awaitStatus(MOVE, "group 'G' holds queue locks");
+        assertEquals(List.of(), lock());
+        var source = cluster.admin().cluster().contents(cluster.master("a"));
+        source.commit("G", "Orders", 0, 1);
+        source.commit("G", "Orders", 1, 1);
+        assertTrue(cluster.run(MOVE).contains("is served by 'b'"));
+    }
+
+    private List<MessageQueue> lock() {
+        var wanted =
+                new LockBatchRequestBody(
+                        "G", "c", List.of(new MessageQueue("Orders", "a", 0)), false);
+        var request =
+                RemotingCommand.request(
+                        RequestCode.LOCK_BATCH_MQ, CommandHeader.EMPTY, wanted.toJson());
+        RemotingCommand answer =
+                cluster.admin()
+                        .connections()
+                        .call(cluster.master("a"), request, Deadline.LONG)
+                        .join();
+        try {
+            return List.copyOf(LockBatchResponseBody.fromJson(answer.bodyBytes()).lockOkMqSet());
+        } finally {
+            answer.release();
+        }
     }
 
     @Test

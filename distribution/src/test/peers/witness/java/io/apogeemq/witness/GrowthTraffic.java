@@ -101,8 +101,12 @@ public final class GrowthTraffic {
 
     @SuppressWarnings("deprecation") // the only way to see a rebalance
     private boolean hasQueues(DefaultMQPushConsumer consumer) {
-        return consumer.getDefaultMQPushConsumerImpl().getRebalanceImpl().getProcessQueueTable()
-                .keySet().stream()
+        return consumer
+                .getDefaultMQPushConsumerImpl()
+                .getRebalanceImpl()
+                .getProcessQueueTable()
+                .keySet()
+                .stream()
                 .anyMatch(queue -> queue.getTopic().equals(topic));
     }
 

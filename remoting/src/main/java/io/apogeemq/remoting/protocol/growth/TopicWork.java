@@ -18,6 +18,7 @@ import java.util.List;
  * @param groups those with offsets or a subscription, but for the broadcasting ones
  * @param broadcasting connected groups whose members keep their own offsets
  * @param locking groups that hold the lock of a queue
+ * @param paused groups that may not read the topic
  */
 public record TopicWork(
         TopicConfig config,
@@ -25,7 +26,8 @@ public record TopicWork(
         List<Long> ends,
         List<GroupOffsets> groups,
         List<String> broadcasting,
-        List<String> locking)
+        List<String> locking,
+        List<String> paused)
         implements JsonBody {
 
     public TopicWork {
@@ -35,6 +37,7 @@ public record TopicWork(
         groups = List.copyOf(groups);
         broadcasting = List.copyOf(broadcasting);
         locking = List.copyOf(locking);
+        paused = List.copyOf(paused);
     }
 
     public String topic() {
@@ -75,7 +78,8 @@ public record TopicWork(
                 in.arrayOrEmpty("ends").toList(JsonValue::asLong),
                 in.arrayOrEmpty("groups").toObjects(GroupOffsets::read),
                 in.arrayOrEmpty("broadcasting").toStrings(),
-                in.arrayOrEmpty("locking").toStrings());
+                in.arrayOrEmpty("locking").toStrings(),
+                in.arrayOrEmpty("paused").toStrings());
     }
 
     @Override
@@ -87,6 +91,7 @@ public record TopicWork(
                 .integers("ends", ends)
                 .objects("groups", groups)
                 .strings("locking", locking)
+                .strings("paused", paused)
                 .endObject();
     }
 }
