@@ -112,6 +112,29 @@ class BacklogCommandsTest {
     }
 
     @Test
+    void showsWhereAGroupIsPaused() {
+        prepare("Held", "held");
+        CommandServer.createTopic(first, "%RETRY%held", 1); // the overview lists groups by it
+
+        done("pauseGroup -g held -t Held");
+
+        List<String> lines = done("consumerProgress -g held -t Held").outLines();
+        assertTrue(
+                lines.containsAll(
+                        List.of(
+                                "Paused: Held on broker-a",
+                                "Paused: Held on broker-b",
+                                "Time To Catch Up: never")),
+                lines.toString());
+        await().atMost(PATIENCE)
+                .until(
+                        () ->
+                                run("consumerProgress")
+                                        .out()
+                                        .matches("(?s).*\\nheld [^\\n]* PAUSED\\n.*"));
+    }
+
+    @Test
     void saysWhyNothingIsCloned() {
         prepare("Untouched", "somebody");
         done("updateSubGroup -c DefaultCluster -g idle");
