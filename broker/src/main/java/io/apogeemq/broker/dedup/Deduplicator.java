@@ -9,6 +9,7 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageStore;
 import java.io.UncheckedIOException;
 import java.util.Collection;
@@ -47,6 +48,7 @@ public final class Deduplicator implements AutoCloseable {
     private final Clock clock;
     private final long seed = ThreadLocalRandom.current().nextLong(); // nobody can aim at a bucket
     private final TopicRules rules = new TopicRules(seed);
+    private final WaitingConnections waiting = new WaitingConnections();
     private final AtomicLong repeats = new AtomicLong();
 
     private volatile RecentKeys keys; // null until it is loaded; written by: dedup
@@ -93,26 +95,41 @@ public final class Deduplicator implements AutoCloseable {
         return new Claim(this);
     }
 
+    /** Whether a send must be handed over so as not to overtake an earlier one of its connection. Hot. */
+    public boolean mustWait(TopicConfig topic, Connection connection) {
+        return waiting.contains(connection) && rules.of(topic) != null;
+    }
+
     /**
      * Continues a request on the thread {@code dedup}, when the keys are loaded.
      *
      * @throws RequestRefused if too many requests wait
      */
-    public void handOver(RemotingCommand request, Reply reply, RequestProcessor next) {
+    public void handOver(RemotingCommand request, Reply reply, boolean isOnIoThread, RequestProcessor next) {
+        Connection connection = reply.connection();
         RequestProcessor whenLoaded =
                 (kept, same) -> {
-                    load();
-                    if (keys == null) {
-                        same.fail(ResponseCode.SERVICE_NOT_AVAILABLE, "this master is stopping");
-                    } else {
-                        next.process(kept, same);
+                    try {
+                        load();
+                        if (keys == null) {
+                            same.fail(ResponseCode.SERVICE_NOT_AVAILABLE, "this master is stopping");
+                        } else {
+                            next.process(kept, same);
+                        }
+                    } finally {
+                        waiting.leave(connection);
                     }
                 };
+        waiting.enter(connection);
         if (!reply.handOver(request, thread, whenLoaded)) {
+            waiting.leave(connection);
             throw new RequestRefused(
                     ResponseCode.SYSTEM_BUSY,
                     "[OVERLOAD]system busy: too many sends wait to be compared with earlier ones,"
                             + " try again later");
+        }
+        if (isOnIoThread) {
+            waiting.pauseIfMany(connection);
         }
     }
 

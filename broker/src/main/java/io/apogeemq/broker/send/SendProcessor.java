@@ -167,6 +167,10 @@ public final class SendProcessor implements RequestProcessor {
                 createTopicFirst(header, request, reply);
                 return;
             }
+            if (thread != On.DEDUP && deduplicator.mustWait(topic, reply.connection())) {
+                compareFirst(request, reply, thread);
+                return;
+            }
             int queueId = checks.queueId(topic, header, reply.connection());
             boolean isBatch = header.batch() || request.code() == RequestCode.SEND_BATCH_MESSAGE;
             PropertyRewrite properties = rewritten(header.topic(), fields, propertiesField);
@@ -247,7 +251,7 @@ public final class SendProcessor implements RequestProcessor {
         boolean deduplicates = claim.begin(topic);
         if (deduplicates && !claim.tryTake(message)) {
             if (thread != On.DEDUP) {
-                compareFirst(request, reply);
+                compareFirst(request, reply, thread);
                 return;
             }
             Optional<FirstCopy> first = claim.takeUnlessRepeat(message);
@@ -295,8 +299,8 @@ public final class SendProcessor implements RequestProcessor {
     }
 
     /** Rare: a message may have been sent before, and only the disk can tell. */
-    private void compareFirst(RemotingCommand request, Reply reply) {
-        deduplicator.handOver(request, reply, (kept, same) -> process(kept, same, On.DEDUP));
+    private void compareFirst(RemotingCommand request, Reply reply, On thread) {
+        deduplicator.handOver(request, reply, thread == On.IO, (kept, same) -> process(kept, same, On.DEDUP));
     }
 
     private void requireRoomForTransaction(boolean isDelayed) {
@@ -361,7 +365,7 @@ public final class SendProcessor implements RequestProcessor {
             if (thread == On.DEDUP) {
                 storeWithoutRepeats(batch, claim, properties, reply);
             } else {
-                compareFirst(request, reply);
+                compareFirst(request, reply, thread);
             }
             return;
         }

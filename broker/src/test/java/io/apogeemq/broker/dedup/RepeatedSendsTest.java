@@ -226,6 +226,21 @@ class RepeatedSendsTest {
     }
 
     @Test
+    void aFloodOfOneConnectionIsStoredWholeAndInOrder() {
+        int messages = 3000;
+        List<CompletableFuture<Answer>> answers = new ArrayList<>();
+        send(BY_KEY, 0, "KEYS=connects");
+        for (int i = 0; i < messages; i++) {
+            String id = i % 10 == 0 ? "reused" : "" + i; // only the disk tells that it is new
+            answers.add(broker.callAsync(single(BY_ID, 0, "UNIQ_KEY=" + id + " number=" + i)));
+        }
+
+        for (int i = 0; i < messages; i++) {
+            assertEquals("0:" + i, positions(BrokerFixture.get(answers.get(i))));
+        }
+    }
+
+    @Test
     void aRestartLoadsEveryQueueBackToTheStartOfTheWindow() {
         String[] old = messages("old", 40);
         String[] recent = messages("recent", 700);
