@@ -105,14 +105,16 @@ public final class Deduplicator implements AutoCloseable {
      *
      * @throws RequestRefused if too many requests wait
      */
-    public void handOver(RemotingCommand request, Reply reply, boolean isOnIoThread, RequestProcessor next) {
+    public void handOver(
+            RemotingCommand request, Reply reply, boolean isOnIoThread, RequestProcessor next) {
         Connection connection = reply.connection();
         RequestProcessor whenLoaded =
                 (kept, same) -> {
                     try {
                         load();
                         if (keys == null) {
-                            same.fail(ResponseCode.SERVICE_NOT_AVAILABLE, "this master is stopping");
+                            same.fail(
+                                    ResponseCode.SERVICE_NOT_AVAILABLE, "this master is stopping");
                         } else {
                             next.process(kept, same);
                         }

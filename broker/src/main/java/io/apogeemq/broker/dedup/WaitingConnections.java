@@ -44,7 +44,8 @@ final class WaitingConnections {
     void leave(Connection connection) {
         Waiting now =
                 waiting.computeIfPresent(
-                        connection, (same, before) -> new Waiting(before.sends - 1, before.isPaused));
+                        connection,
+                        (same, before) -> new Waiting(before.sends - 1, before.isPaused));
         if (now.sends == 0 && waiting.remove(connection, now) && now.isPaused) {
             try {
                 connection.ioThread().execute(connection::resumeReading);

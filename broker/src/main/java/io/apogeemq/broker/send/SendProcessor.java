@@ -300,7 +300,8 @@ public final class SendProcessor implements RequestProcessor {
 
     /** Rare: a message may have been sent before, and only the disk can tell. */
     private void compareFirst(RemotingCommand request, Reply reply, On thread) {
-        deduplicator.handOver(request, reply, thread == On.IO, (kept, same) -> process(kept, same, On.DEDUP));
+        deduplicator.handOver(
+                request, reply, thread == On.IO, (kept, same) -> process(kept, same, On.DEDUP));
     }
 
     private void requireRoomForTransaction(boolean isDelayed) {

@@ -89,7 +89,17 @@ public class ClaimBenchmark {
             String[] messages = Collections.nCopies(BATCH, PROPERTIES).toArray(String[]::new);
             byte[] encoded = Sends.encodedBatch(new byte[BODY_BYTES], messages);
             ByteBuffer direct = ByteBuffer.allocateDirect(encoded.length).put(encoded).flip();
-            batch = new BatchAppendRequest("T", 0, 0, 0, DedupStore.HOST, DedupStore.HOST, 0, direct, BatchCheck.NONE);
+            batch =
+                    new BatchAppendRequest(
+                            "T",
+                            0,
+                            0,
+                            0,
+                            DedupStore.HOST,
+                            DedupStore.HOST,
+                            0,
+                            direct,
+                            BatchCheck.NONE);
             receipt.stored(0, 0, 1, System.currentTimeMillis());
             claim = broker.deduplicator.newClaim();
             counter = Thread.currentThread().getId() << 40;

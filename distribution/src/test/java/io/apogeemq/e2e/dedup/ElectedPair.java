@@ -32,7 +32,8 @@ final class ElectedPair implements AutoCloseable {
         Install install = Install.shared();
         namesrv = ServerProcess.namesrv(install, folder.resolve("namesrv"), JAVA_OPTIONS);
         controller =
-                ServerProcess.controller(Host.LOCAL, install, folder.resolve("controller"), JAVA_OPTIONS);
+                ServerProcess.controller(
+                        Host.LOCAL, install, folder.resolve("controller"), JAVA_OPTIONS);
         Map<String, String> settings =
                 Map.of(
                         "enableControllerMode", "true",
@@ -40,7 +41,8 @@ final class ElectedPair implements AutoCloseable {
                         "brokerIP2", Host.LOCAL.ip());
         for (String member : List.of("first", "second")) {
             Path home = folder.resolve(member).resolve(NAME);
-            brokers.add(ServerProcess.broker(install, home, namesrv.address(), settings, JAVA_OPTIONS));
+            brokers.add(
+                    ServerProcess.broker(install, home, namesrv.address(), settings, JAVA_OPTIONS));
         }
         admin = AdminClient.connect(namesrv.address());
     }
@@ -55,7 +57,8 @@ final class ElectedPair implements AutoCloseable {
 
     /** Waits until both are in sync, and returns the master. */
     ServerProcess awaitWhole() {
-        String master = await(it -> it.inSyncReplicas().size() == 2 && leadsTheOther(it.masterAddress()));
+        String master =
+                await(it -> it.inSyncReplicas().size() == 2 && leadsTheOther(it.masterAddress()));
         return brokers.stream().filter(it -> it.address().equals(master)).findAny().orElseThrow();
     }
 
@@ -81,7 +84,10 @@ final class ElectedPair implements AutoCloseable {
         }
         List<String> noSuccessor = List.of("", old.address());
         String next =
-                await(it -> !noSuccessor.contains(it.masterAddress()) || it.inSyncReplicas().size() == 1);
+                await(
+                        it ->
+                                !noSuccessor.contains(it.masterAddress())
+                                        || it.inSyncReplicas().size() == 1);
         old.start();
         return !noSuccessor.contains(next);
     }
@@ -98,7 +104,8 @@ final class ElectedPair implements AutoCloseable {
                 Duration.ofMillis(100),
                 () -> {
                     try {
-                        var groups = admin.controllers().groups(controller.address(), List.of(NAME));
+                        var groups =
+                                admin.controllers().groups(controller.address(), List.of(NAME));
                         last.set(groups.replicasInfoTable().get(NAME));
                         return last.get() != null && wanted.test(last.get());
                     } catch (MqException e) {

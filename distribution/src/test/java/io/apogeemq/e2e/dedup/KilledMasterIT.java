@@ -82,7 +82,9 @@ class KilledMasterIT {
         Deadline.await(
                 () -> {
                     try {
-                        group.admin().topics().update(group.awaitWhole().address(), config, attributes);
+                        group.admin()
+                                .topics()
+                                .update(group.awaitWhole().address(), config, attributes);
                         return group.admin().topics().findRoute(topic).isPresent();
                     } catch (MqException e) {
                         return false; // a busy machine makes masters change
@@ -112,7 +114,8 @@ class KilledMasterIT {
             }
             System.out.println("kills=" + KILLS + " takeovers=" + takeovers);
             apache.closeInput();
-            String[] words = apache.awaitLine(it -> it.startsWith("@acks "), "@acks").split(" ", -1);
+            String[] words =
+                    apache.awaitLine(it -> it.startsWith("@acks "), "@acks").split(" ", -1);
             for (int i = 1; i < words.length; i += 3) {
                 acknowledged.add(new Acknowledged(words[i], words[i + 1], words[i + 2]));
             }
@@ -155,14 +158,20 @@ class KilledMasterIT {
                     .computeIfAbsent(new String(message.body(), UTF_8), any -> new HashSet<>())
                     .add(message.offsetMsgId());
         }
-        List<Acknowledged> receipts = acknowledged.stream().filter(it -> it.topic().equals(topic)).toList();
+        List<Acknowledged> receipts =
+                acknowledged.stream().filter(it -> it.topic().equals(topic)).toList();
         long distinct = receipts.stream().map(Acknowledged::body).distinct().count();
         long lost =
                 receipts.stream()
-                        .filter(it -> !offsetIds.getOrDefault(it.body(), Set.of()).contains(it.offsetId()))
+                        .filter(
+                                it ->
+                                        !offsetIds
+                                                .getOrDefault(it.body(), Set.of())
+                                                .contains(it.offsetId()))
                         .count();
         long twice = offsetIds.values().stream().filter(it -> it.size() > 1).count();
-        return new Audit(offsetIds.size(), (int) (receipts.size() - distinct), (int) twice, (int) lost);
+        return new Audit(
+                offsetIds.size(), (int) (receipts.size() - distinct), (int) twice, (int) lost);
     }
 
     /** Reads each queue up to a message that is sent to it now. */
@@ -170,7 +179,8 @@ class KilledMasterIT {
         group.awaitWhole();
         List<MessageExt> messages = new ArrayList<>();
         Set<Integer> endedQueues = new HashSet<>();
-        try (Producer producer = Producer.builder().nameServers(group.nameServers()).group("audit").build();
+        try (Producer producer =
+                        Producer.builder().nameServers(group.nameServers()).group("audit").build();
                 PullConsumer reader =
                         PullConsumer.builder()
                                 .nameServers(group.nameServers())
@@ -191,7 +201,12 @@ class KilledMasterIT {
                         }
                         return endedQueues.size() == QUEUES;
                     },
-                    () -> "only queues " + endedQueues + " of " + topic + " were read to their end");
+                    () ->
+                            "only queues "
+                                    + endedQueues
+                                    + " of "
+                                    + topic
+                                    + " were read to their end");
         }
         return messages;
     }
@@ -202,7 +217,9 @@ class KilledMasterIT {
         Deadline.await(
                 () ->
                         producer.sendAsync(end, there)
-                                .handle((it, failure) -> it != null && it.status() == SendStatus.SEND_OK)
+                                .handle(
+                                        (it, failure) ->
+                                                it != null && it.status() == SendStatus.SEND_OK)
                                 .join(),
                 () -> queue + " takes no message");
     }

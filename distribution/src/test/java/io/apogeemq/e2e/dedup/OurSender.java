@@ -34,7 +34,8 @@ final class OurSender implements AutoCloseable {
     /** A receipt with the status SEND_OK. */
     record Acknowledged(String topic, String body, String offsetId) {}
 
-    OurSender(Producer producer, String topic, boolean resends, Consumer<Acknowledged> acknowledged) {
+    OurSender(
+            Producer producer, String topic, boolean resends, Consumer<Acknowledged> acknowledged) {
         this.producer = producer;
         this.topic = topic;
         this.resends = resends;
@@ -81,13 +82,17 @@ final class OurSender implements AutoCloseable {
         LockSupport.parkNanos(PACE_NANOS);
         List<CompletableFuture<SendReceipt>> receipts =
                 bodies.stream()
-                        .map(it -> producer.sendAsync(Message.builder(topic).keys(it).body(it).build()))
+                        .map(
+                                it ->
+                                        producer.sendAsync(
+                                                Message.builder(topic).keys(it).body(it).build()))
                         .toList();
         List<String> open = new ArrayList<>();
         for (int i = 0; i < bodies.size(); i++) {
             SendReceipt receipt = receipts.get(i).exceptionally(failure -> null).join();
             if (receipt != null && receipt.status() == SendStatus.SEND_OK) {
-                acknowledged.accept(new Acknowledged(topic, bodies.get(i), receipt.offsetMessageId()));
+                acknowledged.accept(
+                        new Acknowledged(topic, bodies.get(i), receipt.offsetMessageId()));
             } else {
                 open.add(bodies.get(i));
             }
