@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StaleStoresTest {
     private static final String REFUSAL = ".*(lacks confirmed|has none of our) messages.*";
     private static final String GENERATION = "brokerIdentity-generation";
-    private static final String PATIENT = "controllerHeartBeatTimeoutMills=30000";
+    private static final String[] PATIENT = Patience.with();
 
     @TempDir Path directory;
     private BrokerGroup group;
