@@ -433,6 +433,7 @@
                 <crash.timerStepsWithDamage>4000000</crash.timerStepsWithDamage>
                 <crash.delayCuts>5000</crash.delayCuts>
                 <crash.clusters>10000</crash.clusters>
+                <copy.seeds>500</copy.seeds>
                 <!-- Needs the server: distribution/bin/check-tools installs it. -->
                 <test.postgres>true</test.postgres>
                 <test.jvm.args>-Xmx512m -XX:+UseSerialGC</test.jvm.args>
@@ -450,6 +451,7 @@
                                 <crash.timerStepsWithDamage>${crash.timerStepsWithDamage}</crash.timerStepsWithDamage>
                                 <crash.delayCuts>${crash.delayCuts}</crash.delayCuts>
                                 <crash.clusters>${crash.clusters}</crash.clusters>
+                                <copy.seeds>${copy.seeds}</copy.seeds>
                                 <test.postgres>${test.postgres}</test.postgres>
                             </systemPropertyVariables>
                         </configuration>

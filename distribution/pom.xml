@@ -23,6 +23,9 @@
         <failover.rounds>1</failover.rounds>
         <!-- Whether GrowthIT runs. -->
         <growth.live>false</growth.live>
+        <!-- How often KilledMasterIT and CopyIT kill a broker. -->
+        <dedup.kills>2</dedup.kills>
+        <copy.kills>2</copy.kills>
         <!-- SoakIT: how long it runs (0: not at all), messages a second, and the seed of its faults (0: any). -->
         <soak.minutes>0</soak.minutes>
         <soak.rate>2000</soak.rate>
@@ -215,6 +218,8 @@
                                 <manyBrokers.full>${manyBrokers.full}</manyBrokers.full>
                                 <failover.rounds>${failover.rounds}</failover.rounds>
                                 <growth.live>${growth.live}</growth.live>
+                                <dedup.kills>${dedup.kills}</dedup.kills>
+                                <copy.kills>${copy.kills}</copy.kills>
                                 <soak.minutes>${soak.minutes}</soak.minutes>
                                 <soak.rate>${soak.rate}</soak.rate>
                                 <soak.seed>${soak.seed}</soak.seed>
@@ -239,6 +244,8 @@
                 <manyBrokers.full>true</manyBrokers.full>
                 <failover.rounds>10</failover.rounds>
                 <growth.live>true</growth.live>
+                <dedup.kills>20</dedup.kills>
+                <copy.kills>20</copy.kills>
                 <soak.minutes>60</soak.minutes>
             </properties>
         </profile>

@@ -55,6 +55,7 @@ class BrokerTermTest {
                     QUERY_MESSAGE QUERY_SUBSCRIPTION_BY_CONSUMER QUERY_TOPICS_BY_CONSUMER
                     QUERY_TOPIC_CONSUME_BY_WHO SEARCH_OFFSET_BY_TIMESTAMP UPDATE_BROKER_CONFIG
                     VERIFY_STORE VIEW_BROKER_STATS_DATA VIEW_MESSAGE_BY_ID
+                    GET_GROWTH_PLANS GET_LAG UPDATE_AND_GET_GROUP_FORBIDDEN
                     """);
     private static final Set<String> MASTER_ON_IO =
             names(
@@ -72,6 +73,9 @@ class BrokerTermTest {
                     REDRIVE_DEAD_LETTERS RESUME_CHECK_HALF_MESSAGE
                     UPDATE_AND_CREATE_SUBSCRIPTIONGROUP UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST
                     UPDATE_AND_CREATE_TOPIC UPDATE_AND_CREATE_TOPIC_LIST
+                    CLONE_GROUP_OFFSET PREVIEW_CLONE_OFFSET PREVIEW_RESET_OFFSET
+                    COPY_JOB DIVERT_BACKLOG HOLD_FOR_COPY READ_FOR_COPY
+                    GET_PENDING_WORK RECORD_GROWTH_STEP
                     """);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

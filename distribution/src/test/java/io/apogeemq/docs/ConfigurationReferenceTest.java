@@ -35,6 +35,7 @@ class ConfigurationReferenceTest {
                 | the same with `strictConfig=true`; a near miss of a critical key (listed below); a value of the wrong type | the start stops |
                 | a key of Apache RocketMQ without effect here, or with an older name | accepted, and named in the log; `-p` lists those without effect |
                 | `jRaft*` without `controllerDLegerPeers` | the start stops |
+                | a lone backslash in a path | escapes what follows, as in all Java properties; a warning shows the resulting path |
                 | a number, size or duration written as `1024 * 1024` | the product |
                 | ` # comment` behind a value, quotes around it, invisible characters | left out, with a warning for names and paths; a path that exists as written is kept; `\\#` is a literal `#` |
 
