@@ -86,7 +86,7 @@ class DegradedAnswersTest {
         "SLAVE_TIMEOUT,    12,  0,  0,  1, 14, 0",
         "FLUSH_TIMEOUT,    10,  0,  0,  1, 14, 0",
         "DISK_ABOVE_LIMIT, 14,  0,  0, 14,  0, 0",
-        "FAILED_STORE,     14,  1, 14, 14, 14, 1"
+        "FAILED_STORE,     14,  1, 14, 14, 14, 14"
     })
     void eachAnswerSaysWhatHappened(
             Trouble trouble,
