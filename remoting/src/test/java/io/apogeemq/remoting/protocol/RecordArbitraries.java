@@ -4,6 +4,8 @@ import io.apogeemq.common.group.GroupRetryPolicy;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
+import io.apogeemq.remoting.protocol.lag.Lag;
+import io.apogeemq.remoting.protocol.send.DedupFields;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -105,6 +108,21 @@ final class RecordArbitraries {
         if (type == double.class) {
             return Arbitraries.doubles();
         }
+        if (type == OptionalLong.class) {
+            return Arbitraries.oneOf(
+                    Arbitraries.just(OptionalLong.empty()), Arbitraries.longs().map(OptionalLong::of));
+        }
+        if (type == DedupFields.class) { // only a topic that de-duplicates has places
+            return of(DedupFields.Place.class)
+                    .list()
+                    .ofMaxSize(3)
+                    .map(places -> new DedupFields(true, places))
+                    .optional()
+                    .map(fields -> fields.orElse(DedupFields.OFF));
+        }
+        if (type == Lag.class) {
+            return lags();
+        }
         if (type == GroupRetryPolicy.class) {
             return Arbitraries.oneOf(
                     of(GroupRetryPolicy.Customized.class), of(GroupRetryPolicy.Exponential.class));
@@ -155,6 +173,13 @@ final class RecordArbitraries {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(type + " takes no " + arguments, e);
         }
+    }
+
+    /** No count is negative. */
+    private static Arbitrary<Lag> lags() {
+        Arbitrary<Long> count = Arbitraries.longs().greaterOrEqual(0);
+        Arbitrary<OptionalLong> figure = of(OptionalLong.class);
+        return Combinators.combine(count, count, count, count, figure, figure, figure, figure).as(Lag::new);
     }
 
     /** Tables whose keys are the names of their values. */
