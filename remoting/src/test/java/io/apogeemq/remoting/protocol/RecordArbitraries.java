@@ -110,7 +110,8 @@ final class RecordArbitraries {
         }
         if (type == OptionalLong.class) {
             return Arbitraries.oneOf(
-                    Arbitraries.just(OptionalLong.empty()), Arbitraries.longs().map(OptionalLong::of));
+                    Arbitraries.just(OptionalLong.empty()),
+                    Arbitraries.longs().map(OptionalLong::of));
         }
         if (type == DedupFields.class) { // only a topic that de-duplicates has places
             return of(DedupFields.Place.class)
@@ -179,7 +180,8 @@ final class RecordArbitraries {
     private static Arbitrary<Lag> lags() {
         Arbitrary<Long> count = Arbitraries.longs().greaterOrEqual(0);
         Arbitrary<OptionalLong> figure = of(OptionalLong.class);
-        return Combinators.combine(count, count, count, count, figure, figure, figure, figure).as(Lag::new);
+        return Combinators.combine(count, count, count, count, figure, figure, figure, figure)
+                .as(Lag::new);
     }
 
     /** Tables whose keys are the names of their values. */
