@@ -237,9 +237,13 @@ final class GrowingCluster implements AutoCloseable {
                 }
             }
         }
-        // Consumers see a message a little after its acknowledgement.
-        Deadline.await(() -> isAllVisible(topic), () -> "not visible");
         return bodies;
+    }
+
+    /** Consumers see a message a little after it is stored. */
+    private TopicReader readerOfAll(String topic) {
+        Deadline.await(() -> isAllVisible(topic), () -> "not visible");
+        return admin.reader(topic);
     }
 
     private boolean isAllVisible(String topic) {
@@ -255,7 +259,7 @@ final class GrowingCluster implements AutoCloseable {
     /** Consumes and commits all that is readable. Where it has no offset, the group starts at the end. */
     List<String> consume(String group, String topic) {
         List<String> bodies = new ArrayList<>();
-        TopicReader reader = admin.reader(topic);
+        TopicReader reader = readerOfAll(topic);
         for (MessageQueue queue : reader.queues()) {
             var contents = admin.cluster().contents(master(queue.brokerName()));
             long end = reader.maxOffset(queue);
@@ -304,7 +308,7 @@ final class GrowingCluster implements AutoCloseable {
     /** All readable messages, queue after queue. */
     List<String> history(String topic) {
         List<String> bodies = new ArrayList<>();
-        TopicReader reader = admin.reader(topic);
+        TopicReader reader = readerOfAll(topic);
         for (MessageQueue queue : reader.queues()) {
             reader.read(
                     queue,

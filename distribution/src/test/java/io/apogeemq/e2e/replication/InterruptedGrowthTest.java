@@ -3,6 +3,7 @@ package io.apogeemq.e2e.replication;
 import static io.apogeemq.e2e.replication.GrowingCluster.sorted;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +65,9 @@ class InterruptedGrowthTest {
         createTopic("p");
         List<String> dead = cluster.makeDeadLetters(3, "p");
 
-        assertEquals(5, interruptEverywhere("brokerDrain -b p --ignoreGroup Offline"));
+        assertEquals(
+                5,
+                interruptEverywhere("brokerDrain -b p --ignoreGroup Offline --ignoreTopic Poison"));
         cluster.disturb("p");
 
         assertEquals("a:RW-:2/2 p:R--:2/2", cluster.route("Orders"));
@@ -77,7 +80,11 @@ class InterruptedGrowthTest {
         cluster.createTopic(broker, "Orders", 2);
         cluster.consume("G", "Orders");
         cluster.consume("Offline", "Orders");
-        cluster.createTopic(broker, "Orders", 2); // confirms those offsets
+        // A failover may lose the last commits, but no reset.
+        for (int queueId = 0; queueId < 2; queueId++) {
+            var start = new ResetOffsetRequestHeader("Orders", "G", queueId, 0, -1, true);
+            cluster.admin().groups().resetOffsets(cluster.master(broker), start);
+        }
     }
 
     /** Returns the number of steps. */
