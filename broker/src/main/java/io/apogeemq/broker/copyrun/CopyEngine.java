@@ -144,8 +144,7 @@ public final class CopyEngine implements AutoCloseable {
     public List<StateEntry> restarting(Job stopped, int messagesPerSecond) {
         requireRoom(false);
         JobSpec old = stopped.spec();
-        BitSet used = usedSlots();
-        int slot = used.get(old.slot()) ? used.nextClearBit(0) : old.slot();
+        int slot = stopped.keepsSlot() ? old.slot() : freeSlot();
         return List.of(
                 JobTable.entry(
                         new JobSpec(
@@ -159,10 +158,10 @@ public final class CopyEngine implements AutoCloseable {
                         stopped.name(), stopped.progress().resumed(parts.store().offsets().max())));
     }
 
-    private BitSet usedSlots() {
-        BitSet slots = new BitSet();
-        jobs().stream().filter(job -> !job.hasEnded()).forEach(job -> slots.set(job.spec().slot()));
-        return slots;
+    private int freeSlot() {
+        BitSet used = new BitSet();
+        jobs().stream().filter(Job::keepsSlot).forEach(job -> used.set(job.spec().slot()));
+        return used.nextClearBit(0);
     }
 
     private List<StateEntry> continuing(Job job, CopyOrder order) {
@@ -211,13 +210,7 @@ public final class CopyEngine implements AutoCloseable {
         long logEnd = parts.store().offsets().max();
         entries.add(
                 JobTable.entry(
-                        new JobSpec(
-                                order,
-                                Wish.RUN,
-                                usedSlots().nextClearBit(0),
-                                beganMillis,
-                                logEnd,
-                                redrive)));
+                        new JobSpec(order, Wish.RUN, freeSlot(), beganMillis, logEnd, redrive)));
         log.info(
                 "starting a copy job name={} sourceBroker={} sourceTopic={} targetTopic={}",
                 order.name(),

@@ -17,6 +17,11 @@ public record Job(JobSpec spec, JobProgress progress, String waitsFor) {
         return progress.state().hasEnded();
     }
 
+    /** Whether its marks may still be searched for: a stop can leave copies that are not counted. */
+    boolean keepsSlot() {
+        return !hasEnded() || progress.copiesFrom() != JobProgress.ALL_COUNTED;
+    }
+
     public boolean isRedrive() {
         return spec.redrive().isPresent();
     }

@@ -16,7 +16,6 @@ import io.apogeemq.remoting.protocol.copyjob.QueueBounds;
 import io.apogeemq.remoting.protocol.copyjob.QueueProgress;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.common.topic.TopicName;
 
 import org.slf4j.event.Level;
 import io.apogeemq.broker.copyrun.JobSpec.Wish;
@@ -31,7 +30,7 @@ import io.apogeemq.remoting.protocol.copyjob.CopyStatus.State;
  * end     record the last progress; release the source; record the end. A halt keeps the hold
  * </pre>
  *
- * <p>Threads: confined to {@code copy}; any thread may ask for the {@link #view}.
+ * <p>Threads: confined to {@code copy}; any thread may ask for the {@link #view}, and whether it {@link #isOver}.
  */
 final class JobRun {
     private static final Logger log = LoggerFactory.getLogger(JobRun.class);
@@ -65,7 +64,7 @@ final class JobRun {
     private boolean isFollowing;
     private boolean isHeld;
     private boolean isReleased;
-    private boolean isEnded;
+    private volatile JobProgress last; // null until it ends or halts
     private int turnOfQueues;
 
     // as the clock's nanoTime
@@ -104,7 +103,7 @@ final class JobRun {
 
     /** Whether its end or halt is safe. */
     boolean isOver() {
-        return isEnded && recorder.isIdle();
+        return recorder.safe().equals(last);
     }
 
     /** Does a bounded part, and returns the nanoseconds until the next one. */
@@ -112,7 +111,7 @@ final class JobRun {
         spec = latest;
         now = nowNanos;
         recorder.advance(now, spec.redrive().isEmpty() && spec.wish() != Wish.STOP);
-        if (!recorder.hasBegun() || isEnded || (answer != null && !answer.isDone())) {
+        if (!recorder.hasBegun() || last != null || (answer != null && !answer.isDone())) {
             return POLL_NANOS;
         }
         if (answer != null) {
@@ -244,8 +243,8 @@ final class JobRun {
         }
         long end = cursor.next() + cursor.remaining();
         if (cursor.next() < minOffset) {
-            // Dead letters expire by their age, whoever holds their log.
-            if (cursor.hasCopied() && !TopicName.isDeadLetter(spec.order().sourceTopic())) {
+            // A gap would shift the offsets of ordered copies. Other jobs save what is left.
+            if (cursor.hasCopied() && !spec.order().spread()) {
                 haltedBy =
                         queueOf(cursor)
                                 + " has lost messages "
@@ -318,9 +317,8 @@ final class JobRun {
             }
             ask(source.release(), nothing -> isReleased = true);
         } else {
-            JobProgress last = progress(state);
+            last = progress(state);
             recorder.record(last);
-            isEnded = true;
             waitsFor = "";
             log.atLevel(state == State.HALTED || !isReleased ? Level.WARN : Level.INFO)
                     .log(

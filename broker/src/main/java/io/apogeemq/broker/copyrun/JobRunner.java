@@ -54,7 +54,7 @@ final class JobRunner implements AutoCloseable {
     /** A job of the table, as far as it is safe. */
     Job view(Job recorded) {
         JobRun run = runs.get(recorded.name());
-        return run == null ? recorded : run.view(recorded.spec());
+        return run == null || run.isOver() ? recorded : run.view(recorded.spec());
     }
 
     /** The table has changed. */

@@ -11,7 +11,7 @@ import io.apogeemq.remoting.protocol.redrive.RedriveStatus;
 /**
  * What administrators want of a job. Only they change it.
  *
- * @param slot stands for the job in the {@link CopyMark marks} of its copies; unique among the jobs that have not ended
+ * @param slot stands for the job in the {@link CopyMark marks} of its copies; unique among those that {@link Job#keepsSlot keep it}
  * @param logOffset end of the log when it began
  * @param redrive as it was started, if the job is one
  */

@@ -8,6 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.nio.ByteBuffer;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
+import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
 import java.time.Duration;
 import org.junit.jupiter.params.provider.EnumSource;
 import io.apogeemq.store.flush.FlushConfig;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import io.apogeemq.common.topic.TopicConfig;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.store.crash.ManualLoops;
@@ -79,6 +81,49 @@ class CopyPowerCutTest {
             }
             disk.giveBack();
         }
+    }
+
+    /** A cut can leave copies behind a hole, which a job that is stopped at once has not counted. */
+    @Test
+    void copiesEveryMessageOnceIfItIsStoppedWhileAnotherJobRuns() throws IOException {
+        List<Long> all = LongStream.range(0, MESSAGES).boxed().toList();
+        for (int seed = 1; seed <= SEEDS; seed++) {
+            begin(seed, FlushMode.ASYNC_FLUSH);
+            start("Spread", "Spread", RATE);
+            runUntil(this::isSettled);
+            for (int cut = 0; cut < POWER_CUTS; cut++) {
+                takeSteps();
+                disk.cutPower();
+                disk = disk.afterPowerCut(random.nextLong());
+                open();
+                engine.tell("Spread", JobSpec.Wish.STOP);
+                runUntil(() -> job("Spread").hasEnded());
+                start("other" + cut, "Ordered", CopyOrder.UNLIMITED);
+                runUntil(() -> engine.jobs().stream().allMatch(Job::hasEnded));
+                restart("Spread");
+                runUntil(this::isSettled);
+            }
+            runUntil(() -> job("Spread").hasEnded() && isSettled());
+
+            assertEquals(all, copies("Spread").stream().sorted().toList(), "seed " + seed);
+            disk.giveBack();
+        }
+    }
+
+    @Test
+    void isNoLongerStoppedOnceItIsRestarted() throws IOException {
+        begin(1, FlushMode.ASYNC_FLUSH);
+        start("Spread", "Spread", 1);
+        engine.tell("Spread", JobSpec.Wish.STOP);
+        while (!job("Spread").hasEnded()) { // single turns: its run is still known afterwards
+            if (!loops.takeTurn(random)) {
+                clock.advanceMillis(10);
+            }
+        }
+
+        restart("Spread");
+
+        assertFalse(job("Spread").hasEnded());
     }
 
     @Test
@@ -138,22 +183,28 @@ class CopyPowerCutTest {
     }
 
     private void startJobs() {
+        TARGETS.forEach(target -> start(target, target, RATE));
+    }
+
+    private void start(String name, String target, int rate) {
         List<CopyRange> ranges =
                 IntStream.range(0, QUEUES)
                         .mapToObj(id -> new CopyRange(id, 0, MESSAGES / QUEUES))
                         .toList();
-        for (String target : TARGETS) {
-            var order =
-                    new CopyOrder(
-                            target,
-                            EngineFixture.BROKER,
-                            "Orders",
-                            target,
-                            target.equals("Spread"),
-                            ranges,
-                            RATE);
-            engine.change(() -> engine.starting(order));
+        boolean spread = target.equals("Spread");
+        var order =
+                new CopyOrder(name, EngineFixture.BROKER, "Orders", target, spread, ranges, rate);
+        engine.change(() -> engine.starting(order));
+    }
+
+    private void restart(String name) {
+        if (job(name).progress().state() == CopyStatus.State.STOPPED) {
+            engine.change(() -> engine.restarting(job(name), RATE));
         }
+    }
+
+    private Job job(String name) {
+        return engine.find(name).orElseThrow();
     }
 
     private void takeSteps() {
