@@ -11,6 +11,7 @@ import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.e2e.Dispatch;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import io.apogeemq.e2e.OurClients;
 import java.nio.file.Path;
@@ -49,10 +50,13 @@ class DivertCommandTest {
         Deadline.await(
                 () -> admin.cluster().masters().size() == 2,
                 () -> "the NameServer does not know the second broker");
+        for (BrokerNode master : admin.cluster().masters()) { // the machine's disk may be 85 % full
+            admin.cluster()
+                    .updateBrokerConfig(
+                            master.address(), Map.of("cleanFileForciblyEnable", "false"));
+        }
         CommandServer.createTopic(first, "Orders", 2);
-        Deadline.await(
-                () -> admin.topics().route("Orders").queueDatas().size() == 2,
-                () -> "the route is incomplete");
+        awaitRoute("Orders");
         try (OurClients clients = new OurClients(first.nameServerAddress())) {
             OurClients.send(clients.producer(), "Orders", 0, MESSAGES);
         }
@@ -79,6 +83,7 @@ class DivertCommandTest {
 
         assertDone(run);
         assertTrue(run.out().contains("Done: 360 messages are copied"), run::toString);
+        awaitRoute("billing-copies");
         Dispatch.await(first.nameServerAddress());
         assertEquals(0, lag("billing", "Orders"));
         assertEquals(360, lag("late", "billing-copies"));
@@ -101,6 +106,7 @@ class DivertCommandTest {
     void stopsAndContinuesADivertThatHadStartedOnOneBrokerOnly() {
         addGroup(SubscriptionGroupConfig.builder("slow"));
         CommandServer.createTopic(first, "slow-copies", 2);
+        awaitRoute("slow-copies");
         admin.copyJobs()
                 .divert(
                         address(),
@@ -152,6 +158,16 @@ class DivertCommandTest {
         assertFalse(admin.topics().findRoute("orderly-copies").isPresent());
         assertEquals(360, lag("orderly", "Orders"));
         assertDone(divert("orderly", "--toGroup g -q 8 --force --dryRun"));
+    }
+
+    private static void awaitRoute(String topic) {
+        Deadline.await(
+                () ->
+                        admin.topics()
+                                .findRoute(topic)
+                                .filter(it -> it.queueDatas().size() == 2)
+                                .isPresent(),
+                () -> "the route is incomplete");
     }
 
     private static void assertRefused(String reason, CommandLineRun run) {

@@ -88,6 +88,7 @@ final class DivertProcessor implements RequestProcessor {
                         ? existing.get().spec().order().withRate(order.messagesPerSecond())
                         : backlog(order);
         rules.check(planned);
+        checkGroups(order);
         if (existing.isEmpty()) {
             check(order, planned);
         }
@@ -142,13 +143,16 @@ final class DivertProcessor implements RequestProcessor {
                                         "topic '" + topic + "' does not exist on this broker"));
     }
 
-    private void check(DivertOrder order, CopyOrder planned) {
+    private static void checkGroups(DivertOrder order) {
         for (String name : List.of(order.group(), order.targetGroup())) {
             Optional<String> problem = GroupName.problem(name);
             if (problem.isPresent()) {
                 throw invalid(problem.get());
             }
         }
+    }
+
+    private void check(DivertOrder order, CopyOrder planned) {
         if (GroupName.ofRetryOrDeadLetterTopic(order.targetTopic()).isPresent()) {
             throw invalid(
                     "topic '" + order.targetTopic() + "' belongs to a group: name a new topic");
@@ -185,19 +189,20 @@ final class DivertProcessor implements RequestProcessor {
                 planned.ranges().stream()
                         .mapToLong(range -> estimatedBytes(planned.sourceTopic(), range))
                         .sum();
-        long usable;
+        long room;
         try {
-            usable = store.retention().logDisk().usableBytes();
+            room = store.retention().bytesToLimit();
         } catch (IOException e) {
             throw new UncheckedIOException("the free space of the log's disk can't be read", e);
         }
-        if (needed > usable) {
+        if (needed > room) {
             throw invalid(
                     "the copies need about "
                             + (needed >> 20)
-                            + " MiB, but the disk has "
-                            + (usable >> 20)
-                            + " MiB free: add space, or use --force if old files are about to expire");
+                            + " MiB, but after "
+                            + (room >> 20)
+                            + " MiB the broker would delete unexpired messages or refuse new ones:"
+                            + " add space, or use --force if old files are about to expire");
         }
     }
 
@@ -238,6 +243,7 @@ final class DivertProcessor implements RequestProcessor {
                 () -> {
                     Optional<Job> existing = engine.find(planned.name());
                     if (existing.isPresent()) {
+                        placeTargetGroup(order); // it may be another one this time
                         return existing.get().progress().state() == CopyStatus.State.STOPPED
                                 ? engine.restarting(existing.get(), order.messagesPerSecond())
                                 : engine.starting(planned);

@@ -44,6 +44,15 @@ record DivertJobs(SortedMap<String, Optional<CopyStatus>> byBroker) {
         return jobs().mapToLong(CopyStatus::copied).sum();
     }
 
+    /** Messages of the backlog that retention took before they were copied: a stopped job holds none. */
+    private long expired() {
+        long backlog =
+                jobs().flatMap(job -> job.order().ranges().stream())
+                        .mapToLong(range -> range.endOffset() - range.fromOffset())
+                        .sum();
+        return backlog - copied() - remaining();
+    }
+
     /** Nothing once no job runs. */
     Remaining uncopied() {
         if (count(State.RUNNING) == 0) {
@@ -81,10 +90,15 @@ record DivertJobs(SortedMap<String, Optional<CopyStatus>> byBroker) {
         if (isEmpty()) {
             return "No such divert has been started.";
         }
-        return isComplete()
-                ? "Done: %d messages are copied to topic '%s'.".formatted(copied(), targetTopic)
-                : "The divert is %s: %d messages are copied to topic '%s', %d are not."
-                        .formatted(state(), copied(), targetTopic, remaining());
+        String words =
+                isComplete()
+                        ? "Done: %d messages are copied to topic '%s'."
+                                .formatted(copied(), targetTopic)
+                        : "The divert is %s: %d messages are copied to topic '%s', %d are not."
+                                .formatted(state(), copied(), targetTopic, remaining());
+        return expired() == 0
+                ? words
+                : words + " Another " + expired() + " had expired before they could be copied.";
     }
 
     /** A line for each broker, and the ranges that no job is going to copy. */
@@ -118,6 +132,7 @@ record DivertJobs(SortedMap<String, Optional<CopyStatus>> byBroker) {
 
     void write(JsonOut out) {
         out.member("copied", copied())
+                .member("expired", expired())
                 .objects("jobs", jobs().toList())
                 .member("remaining", remaining());
     }

@@ -118,7 +118,10 @@ final class TopicDivert {
                         names,
                         address -> Optional.of(admin.copyJobs().divert(address, order.asDryRun())));
         if (started.isEmpty()) {
-            requireNew(planned);
+            requireNew(order, planned);
+        } else {
+            report.say(
+                    "This divert was started before, and keeps its backlog and its queues. For a newer backlog, name a new topic.");
         }
         report.show(plan(order, queues, planned));
         if (options.mode() == PlanOptions.Mode.DRY_RUN) {
@@ -128,9 +131,9 @@ final class TopicDivert {
         report.step(0);
         for (String name : names) {
             if (!started.has(name)) {
-                report.retrying(
-                        () -> brokers.tell(name, address -> createTarget(address, order, queues)));
+                report.retrying(() -> brokers.tell(name, address -> createTopic(address, queues)));
             }
+            report.retrying(() -> brokers.tell(name, address -> createGroup(address, order)));
         }
         report.step(1);
         for (String name : names) {
@@ -146,7 +149,7 @@ final class TopicDivert {
         }
     }
 
-    private void requireNew(DivertJobs planned) {
+    private void requireNew(DivertOrder order, DivertJobs planned) {
         if (!admin.topics().groups(topic).contains(group)) {
             throw new CommandFailed(
                     "group '"
@@ -159,11 +162,24 @@ final class TopicDivert {
             throw new CommandFailed(
                     "group '" + group + "' has no backlog in topic '" + topic + "'");
         }
-        if (admin.topics().findRoute(targetTopic).isPresent()
-                && admin.topics().stats(targetTopic).offsetTable().values().stream()
-                        .anyMatch(queue -> queue.maxOffset() > queue.minOffset())) {
+        if (admin.topics().findRoute(targetTopic).isPresent()) {
+            requireUnused(order);
+        }
+    }
+
+    /** An interrupted command may have created the topic. One of another application must keep its queues, and get no copies. */
+    private void requireUnused(DivertOrder order) {
+        if (admin.topics().stats(targetTopic).offsetTable().values().stream()
+                .anyMatch(queue -> queue.maxOffset() > 0)) {
             throw new CommandFailed(
-                    "topic '" + targetTopic + "' has messages already: name a new topic");
+                    "topic '" + targetTopic + "' has had messages: name a new topic");
+        }
+        for (String consumers : admin.topics().groups(targetTopic)) {
+            if (!consumers.equals(order.targetGroup())) {
+                throw new CommandFailed(
+                        "group '%s' consumes topic '%s': name a new topic"
+                                .formatted(consumers, targetTopic));
+            }
         }
     }
 
@@ -194,12 +210,16 @@ final class TopicDivert {
                         "brokers keep the backlog until it is copied, even if their disks fill"));
     }
 
-    /** A topic that exists keeps its attributes, and a group its settings. */
-    private void createTarget(String address, DivertOrder order, int queues) {
+    /** One that exists keeps its attributes. */
+    private void createTopic(String address, int queues) {
         admin.topics()
                 .update(
                         address,
                         TopicConfig.of(targetTopic, queues, queues, QueuePermission.READ_WRITE));
+    }
+
+    /** One that exists keeps its settings. */
+    private void createGroup(String address, DivertOrder order) {
         Map<String, SubscriptionGroupConfig> groups = admin.cluster().contents(address).groups();
         if (!groups.containsKey(order.targetGroup())) {
             SubscriptionGroupConfig first =

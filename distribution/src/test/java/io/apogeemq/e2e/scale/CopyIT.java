@@ -48,7 +48,8 @@ class CopyIT {
                 Install.shared(),
                 FOLDER.resolve(name),
                 namesrv.address(),
-                Map.of("brokerName", name));
+                // The machine's disk may be 85 % full.
+                Map.of("brokerName", name, "cleanFileForciblyEnable", "false"));
     }
 
     @AfterAll

@@ -214,6 +214,12 @@ public final class RetentionTask implements AutoCloseable {
         return guard.logDisk();
     }
 
+    /** Bytes by which the log can grow before unexpired files are deleted or messages refused. */
+    public long bytesToLimit() throws IOException {
+        DiskUsage disk = guard.logDisk();
+        return (long) (Math.max(0, config.limitRatio() - disk.usedRatio()) * disk.totalBytes());
+    }
+
     /** Current usage of the disk of queues and small files. */
     public DiskUsage rootDisk() throws IOException {
         return guard.rootDisk();
