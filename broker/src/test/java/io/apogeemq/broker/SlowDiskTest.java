@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.flow.FlowCalls;
 import io.apogeemq.broker.replication.PausingSlave;
+import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.ResponseCode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,6 +55,42 @@ class SlowDiskTest {
         disk.heal();
 
         assertAllStoredInOrder(sends);
+    }
+
+    @Test
+    void largeSendsBeyondTheMemoryOfTheirConnectionWaitInTheSocket() {
+        start("flushDiskType=SYNC_FLUSH", "syncFlushTimeout=3600000", FlowCalls.PATIENT);
+        try (RemotingClient producer = calls.otherClient()) {
+            var sends =
+                    IntStream.range(0, 2 * SENDS)
+                            .mapToObj(n -> broker.callAsync(producer, FlowCalls.request("T", n, BYTES)))
+                            .toList();
+            FlowCalls.until(
+                    () ->
+                            calls.status("apogee.sendsWaitingBytes") > 12 << 20
+                                    || calls.status("apogee.sendsRefusedForMemory") > 0);
+
+            disk.heal();
+
+            for (int n = 0; n < sends.size(); n++) {
+                Answer answer = get(sends.get(n));
+                assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
+                assertEquals(n, answer.number("queueOffset"));
+            }
+        }
+    }
+
+    @Test
+    void largeSendsAreRefusedEarlyWhenTheDiskStandsStill() {
+        start("maxUnflushedBytes=64k", "waitTimeMillsInSendQueue=1000");
+        get(calls.send("T", 0, BYTES));
+
+        // Repeated, because on a busy machine the first sends may expire before the last arrives.
+        FlowCalls.until(
+                () -> {
+                    IntStream.range(0, SENDS + 5).forEach(n -> calls.send("T", n, BYTES));
+                    return get(calls.send("T", 0, BYTES)).remark().startsWith("[OVERLOAD]");
+                });
     }
 
     @Test

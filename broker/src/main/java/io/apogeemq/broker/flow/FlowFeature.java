@@ -11,11 +11,14 @@ import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.remoting.server.RequestProcessor;
+import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** Slows producers and consumers down: when the log can't keep up, by quotas, and by pauses. */
 public final class FlowFeature {
@@ -50,14 +53,25 @@ public final class FlowFeature {
         host.serve(UPDATE_AND_GET_GROUP_FORBIDDEN, pauses, ADMIN, ANY_ROLE);
     }
 
-    /** Lets sends wait before they reach their processor, which stages them. Call once. */
+    /** The same for a processor that is never behind, on a master that needs no replicas. */
     public RequestProcessor admitting(RequestProcessor sends) {
+        return admitting(sends, connection -> false, () -> false);
+    }
+
+    /**
+     * Lets sends wait before they reach their processor, which stages them. Call once.
+     *
+     * @param isBehind whether the processor wants no more sends of a connection for the moment
+     * @param lacksReplicas whether it refuses all sends for that reason
+     */
+    public RequestProcessor admitting(
+            RequestProcessor sends, Predicate<Connection> isBehind, BooleanSupplier lacksReplicas) {
         MessageStore store = host.store();
         var room =
                 new LogRoom(
                         store.flushBacklog(),
                         store.confirmed(),
-                        () -> store.state() instanceof StoreState.Writable,
+                        () -> store.state() instanceof StoreState.Writable && !lacksReplicas.getAsBoolean(),
                         maxUnflushedBytes(),
                         host.scheduler(),
                         host.clock());
@@ -65,7 +79,7 @@ public final class FlowFeature {
                 new WaitingSends(Math.min(MAX_WAITING_BYTES, Runtime.getRuntime().maxMemory() / 4));
         var shared =
                 new SendLane.Shared(
-                        sends, store::publish, room, waiting, () -> maxWaitNanos, host.clock());
+                        sends, isBehind, store::publish, room, waiting, () -> maxWaitNanos, host.clock());
         var admission = new SendAdmission(shared, gates);
         configure(room);
         host.live().onChange(() -> configure(room));

@@ -46,7 +46,7 @@ final class LogRoom {
     private volatile long maxUnflushedBytes; // written by: admin
     private volatile long windowBytes = FIRST_WINDOW_BYTES; // written by: who ends a measurement
 
-    /** @param isWritable false while the store refuses messages */
+    /** @param isWritable false while the store or the replicas refuse messages */
     LogRoom(
             FlushBacklog log,
             OffsetWatermark confirmed,
@@ -70,14 +70,15 @@ final class LogRoom {
     boolean hasRoom() {
         long written = log.writtenOffset();
         long unflushed = written - log.forcedOffset();
-        long unconfirmed = written - confirmed.value();
+        long confirmedOffset = confirmed.value();
+        long unconfirmed = written - confirmedOffset;
         if (unflushed >= maxUnflushedBytes / 2) {
             log.hurry();
         }
         if (unconfirmed >= windowBytes / 2 && !isMeasuring.get()) {
-            measureWindow(written);
+            measureWindow(confirmedOffset, written);
         }
-        // Nobody needs to wait for the refusal of a full or broken disk.
+        // Nobody needs to wait for the refusal of a full or broken disk, or of a replaced master.
         return (unflushed < maxUnflushedBytes && unconfirmed < windowBytes)
                 || !isWritable.getAsBoolean();
     }
@@ -147,9 +148,9 @@ final class LogRoom {
         woken.forEach(Runnable::run);
     }
 
-    private void measureWindow(long written) {
+    private void measureWindow(long confirmedOffset, long written) {
         if (isMeasuring.compareAndSet(false, true)) {
-            confirmed.onReached(written, new Measurement(confirmed.value(), clock.nanoTime()));
+            confirmed.onReached(written, new Measurement(confirmedOffset, clock.nanoTime()));
         }
     }
 

@@ -54,14 +54,14 @@ final class SendAdmission implements RequestProcessor, AutoCloseable {
     private boolean holds(RemotingCommand request, Reply reply, boolean hasRoom) {
         String topic = SendRequests.topic(request);
         TopicGate gate = hasRoom ? gates.findOrNull(topic) : gates.openOrNull(topic);
-        if (gate == null || isClosed) {
+        if (gate == null) {
             return false;
         }
         long now = shared.clock().nanoTime();
         Connection connection = reply.connection();
         SendLane lane = gate.laneOrNull(connection);
         if (lane == null) {
-            if (mayPass(request, gate, hasRoom, now)) {
+            if (isClosed || mayPass(request, gate, hasRoom, now)) {
                 return false;
             }
             lane = new SendLane(shared, gate, connection);

@@ -13,6 +13,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * The waiting sends of one connection to one topic, in order. It exists only while there are some.
@@ -20,13 +21,16 @@ import java.util.function.LongSupplier;
  * <pre>
  *                         send with an answer      one-way send
  * its time is over        refused                  waits on
- * the lane is full        refused                  waits; the connection is not read meanwhile
+ * the lane is full        refused, but see below   waits; the connection is not read meanwhile
  * no memory at all        refused                  stored at once, behind those before it
  * the connection closed   dropped                  waits on
  * the broker stops        dropped                  stored at once
  * </pre>
  *
- * A lane books one turn of the quota at a time, so the connections of a topic take turns. The turn
+ * A few producer threads fill a lane with large sends, although the log would take them all in time.
+ * So these are treated like one-way sends while the lane waits for the log and moves briskly.
+ *
+ * <p>A lane books one turn of the quota at a time, so the connections of a topic take turns. The turn
  * belongs to the lane, not to a send: under overload the first send is always about to expire.
  *
  * <p>Threads: confined to the connection's io thread, except for {@link #wake} and {@link #stop}.
@@ -38,6 +42,11 @@ final class SendLane {
     /** How soon to ask again if the quota is booked for longer than sends may wait. */
     private static final long REBOOK_NANOS = RateLimit.BURST_NANOS / 2;
 
+    private static final int LARGE_BYTES = 64 << 10;
+
+    /** How soon to look again whether the processor has caught up. */
+    private static final long BEHIND_NANOS = 500_000;
+
     /** A timer that fires a little late should not cost a send its turn. */
     private static final long GRACE_NANOS = 50_000_000;
 
@@ -45,10 +54,12 @@ final class SendLane {
      * What all lanes share.
      *
      * @param sends stages messages
+     * @param isBehind whether it wants no more sends of a connection for the moment
      * @param publish writes what is staged
      */
     record Shared(
             RequestProcessor sends,
+            Predicate<Connection> isBehind,
             Runnable publish,
             LogRoom room,
             WaitingSends waiting,
@@ -63,6 +74,13 @@ final class SendLane {
             int bytes,
             int heapBytes) {}
 
+    /** For which send the lane has stopped reading its connection. */
+    private enum Pause {
+        NONE,
+        LARGE,
+        ONEWAY
+    }
+
     private final Shared shared;
     private final TopicGate gate;
     private final Connection connection;
@@ -71,12 +89,14 @@ final class SendLane {
     private final ArrayDeque<Send> oneways = new ArrayDeque<>();
     private final Runnable roomWaiter = this::onRoom;
     private long arrivals;
+    private long urgentBelow; // sends with a lower sequence wait neither for room nor for the quota
     private long heapBytes;
     private Turn turn; // null if none is booked
     private Future<?> timer; // null if none is set
     private long timerDueNanos;
     private boolean awaitsRoom;
-    private boolean hasPausedReading;
+    private Pause pause = Pause.NONE;
+    private CompletableFuture<Void> stopped; // null until the broker stops
 
     SendLane(Shared shared, TopicGate gate, Connection connection) {
         this.shared = shared;
@@ -89,22 +109,42 @@ final class SendLane {
         int size = KeptRequest.heapBytes(request);
         WaitingSends waiting = shared.waiting();
         boolean hasRoom = waiting.hasRoom(size, gate.waitingBytes(), heapBytes);
-        if (!hasRoom && reply.isWanted()) {
+        // More leave than arrive. Otherwise a busy producer's lane would outlast the shortage.
+        long leavingBytes = 2L * size;
+        if (hasRoom) {
+            keep(request, reply, size, nowNanos);
+        } else if (!reply.isWanted()) {
+            boolean fits = waiting.canKeep(size);
+            keep(request, reply, size, nowNanos);
+            if (fits) {
+                pauseReading(Pause.ONEWAY);
+            } else {
+                waiting.countStoredEarly();
+                urgentBelow = Math.max(urgentBelow, arrivals);
+                leavingBytes = Long.MAX_VALUE;
+            }
+        } else if (isWorthAPause(size, nowNanos)) {
+            keep(request, reply, size, nowNanos);
+            pauseReading(Pause.LARGE);
+        } else {
             waiting.countRefusedFull();
             refuse(reply, "[OVERLOAD]", "too many sends wait because " + cause(), 0);
-        } else if (hasRoom || waiting.canKeep(size)) {
-            keep(request, reply, size, nowNanos);
-            if (!hasRoom && !hasPausedReading) {
-                hasPausedReading = true;
-                connection.pauseReading();
-            }
-        } else {
-            waiting.countStoredEarly();
-            keep(request, reply, size, nowNanos);
-            storeAll();
         }
-        // More leave than arrive. Otherwise a busy producer's lane would outlast the shortage.
-        advance(2L * size, nowNanos);
+        advance(leavingBytes, nowNanos);
+    }
+
+    /** Not for a quota, which must not hold up the other topics of the connection. */
+    private boolean isWorthAPause(int size, long nowNanos) {
+        return size >= LARGE_BYTES
+                && !isOverQuota()
+                && briskNanosLeft(nowNanos) > 0
+                && shared.waiting().canKeepLarge(size);
+    }
+
+    /** The lane moves briskly while its first send has waited for less than a quarter of its time. */
+    private long briskNanosLeft(long nowNanos) {
+        Send first = first();
+        return maxWait() / 4 - (first == null ? 0 : nowNanos - first.arrivedNanos());
     }
 
     /** Makes the lane look again what becomes of its sends. Any thread. */
@@ -115,17 +155,12 @@ final class SendLane {
     /** Stores the one-way sends now, since the broker stops. Any thread. */
     CompletableFuture<Void> stop() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        Runnable last =
-                () -> {
-                    dropIfClosed();
-                    storeAll();
-                    end();
-                };
         boolean isQueued =
                 onIoThread(
                         () -> {
-                            publishThenAnswer(last);
-                            done.complete(null);
+                            stopped = done;
+                            urgentBelow = Long.MAX_VALUE;
+                            publishThenAnswer(() -> advance(BYTES_AT_A_TIME, shared.clock().nanoTime()));
                         });
         return isQueued ? done : CompletableFuture.completedFuture(null);
     }
@@ -178,8 +213,16 @@ final class SendLane {
             end();
             return;
         }
-        if (hasPausedReading && shared.waiting().hasRoom(0, gate.waitingBytes(), heapBytes)) {
+        if (pause != Pause.NONE && shared.waiting().hasRoom(0, gate.waitingBytes(), heapBytes)) {
             resumeReading();
+        }
+        if (pause == Pause.LARGE) {
+            long briskNanos = briskNanosLeft(nowNanos);
+            if (briskNanos > 0) {
+                delayNanos = Math.min(delayNanos, briskNanos);
+            } else {
+                resumeReading();
+            }
         }
         if (!answered.isEmpty()) {
             delayNanos = Math.min(delayNanos, nanosLeft(answered.getFirst(), nowNanos));
@@ -191,6 +234,12 @@ final class SendLane {
 
     /** 0 if the send may go, which is then accounted for; else the time until the next look. */
     private long admit(Send send, long nowNanos) {
+        if (shared.isBehind().test(connection)) {
+            return BEHIND_NANOS; // it would refuse them, which drops those that are one-way
+        }
+        if (send.sequence() < urgentBelow) {
+            return 0;
+        }
         if (!shared.room().hasRoom()) {
             awaitRoom();
             return Long.MAX_VALUE;
@@ -279,16 +328,13 @@ final class SendLane {
     }
 
     private String cause() {
-        return gate.quota().isUnlimited() || !shared.room().hasRoom()
-                ? shared.room().shortage()
-                : "topic '" + gate.topic() + "' is over its quota ('mqadmin quotaList')";
+        return isOverQuota()
+                ? "topic '" + gate.topic() + "' is over its quota ('mqadmin quotaList')"
+                : shared.room().shortage();
     }
 
-    private void storeAll() {
-        Send send;
-        while ((send = first()) != null) {
-            store(send);
-        }
+    private boolean isOverQuota() {
+        return gate.limitOrNull() != null && shared.room().hasRoom();
     }
 
     private void store(Send send) {
@@ -315,6 +361,9 @@ final class SendLane {
             turn.use(0, 0);
             turn = null;
         }
+        if (stopped != null) {
+            onIoThread(() -> stopped.complete(null)); // when the last sends are published
+        }
     }
 
     private Send first() {
@@ -337,9 +386,16 @@ final class SendLane {
         return shared.maxWaitNanos().getAsLong();
     }
 
+    private void pauseReading(Pause reason) {
+        if (pause == Pause.NONE) {
+            pause = reason;
+            connection.pauseReading();
+        }
+    }
+
     private void resumeReading() {
-        if (hasPausedReading) {
-            hasPausedReading = false;
+        if (pause != Pause.NONE) {
+            pause = Pause.NONE;
             connection.resumeReading();
         }
     }

@@ -49,6 +49,11 @@ final class WaitingSends {
         return bytes.get() + sendBytes <= limitBytes;
     }
 
+    /** Whether a large send fits beyond its connection's share, and leaves some for newcomers. */
+    boolean canKeepLarge(int sendBytes) {
+        return bytes.get() + sendBytes <= sharedBytes - sharedBytes / 8;
+    }
+
     void add(int sendBytes) {
         bytes.addAndGet(sendBytes);
         count.incrementAndGet();

@@ -7,6 +7,8 @@ import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.remoting.client.ClientConfig;
+import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -14,6 +16,8 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.group.UpdateGroupForbiddenRequestHeader;
 import io.apogeemq.remoting.protocol.topic.CreateTopicRequestHeader;
+import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.server.ProcessorTable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -66,10 +70,20 @@ public final class FlowCalls {
         assertEquals(ResponseCode.SUCCESS, broker.call(request).code());
     }
 
-    static RemotingCommand request(String topic, int number, int bytes) {
+    /** For a connection of its own. */
+    public RemotingClient otherClient() {
+        return new RemotingClient(
+                ClientConfig.DEFAULT, broker.loops(), ProcessorTable.NONE, ConnectionListener.NONE);
+    }
+
+    public static RemotingCommand request(String topic, int number, int bytes) {
+        return request(topic, number, bytes, "");
+    }
+
+    static RemotingCommand request(String topic, int number, int bytes, String properties) {
         return RemotingCommand.request(
                 RequestCode.SEND_MESSAGE_V2,
-                BrokerFixture.sendHeader(topic, 0).asV2(""),
+                BrokerFixture.sendHeader(topic, 0).asV2(properties),
                 ByteBuffer.allocate(bytes).putInt(number).array());
     }
 

@@ -8,15 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.common.message.BatchEncoder;
-import io.apogeemq.remoting.client.ClientConfig;
-import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.FrameEncoder;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.topic.DeleteTopicRequestHeader;
-import io.apogeemq.remoting.server.ConnectionListener;
-import io.apogeemq.remoting.server.ProcessorTable;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -144,7 +140,7 @@ class SendQuotaTest {
         var mayLeave = new CompletableFuture<Void>();
         var written =
                 CompletableFuture.runAsync(() -> sendOneway(40, any -> LARGE, mayLeave::join));
-        FlowCalls.until(() -> calls.status("apogee.sendsWaitingBytes") > 12 << 20);
+        FlowCalls.until(() -> calls.status("apogee.sendsWaiting") >= 26); // 12 MiB, and one more
 
         assertEquals(ResponseCode.SUCCESS, get(calls.send("Free", 0, 8)).code());
         assertEquals(26, calls.status("apogee.sendsWaiting"));
@@ -182,12 +178,7 @@ class SendQuotaTest {
 
     @Test
     void theSendsOfAClosedConnectionAreNotStored() {
-        try (var other =
-                new RemotingClient(
-                        ClientConfig.DEFAULT,
-                        broker.loops(),
-                        ProcessorTable.NONE,
-                        ConnectionListener.NONE)) {
+        try (var other = calls.otherClient()) {
             broker.callAsync(other, FlowCalls.request("T", 1, 8));
             calls.awaitWaiting(1);
         }
