@@ -63,7 +63,10 @@ class SlowDiskTest {
         try (RemotingClient producer = calls.otherClient()) {
             var sends =
                     IntStream.range(0, 2 * SENDS)
-                            .mapToObj(n -> broker.callAsync(producer, FlowCalls.request("T", n, BYTES)))
+                            .mapToObj(
+                                    n ->
+                                            broker.callAsync(
+                                                    producer, FlowCalls.request("T", n, BYTES)))
                             .toList();
             FlowCalls.until(
                     () ->

@@ -10,6 +10,7 @@ import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
+import io.apogeemq.remoting.server.KeptRequest;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageStore;
@@ -71,15 +72,22 @@ public final class FlowFeature {
                 new LogRoom(
                         store.flushBacklog(),
                         store.confirmed(),
-                        () -> store.state() instanceof StoreState.Writable && !lacksReplicas.getAsBoolean(),
+                        () ->
+                                store.state() instanceof StoreState.Writable
+                                        && !lacksReplicas.getAsBoolean(),
                         maxUnflushedBytes(),
                         host.scheduler(),
                         host.clock());
-        var waiting =
-                new WaitingSends(Math.min(MAX_WAITING_BYTES, Runtime.getRuntime().maxMemory() / 4));
+        var waiting = new WaitingSends(Math.min(MAX_WAITING_BYTES, KeptRequest.budgetBytes()));
         var shared =
                 new SendLane.Shared(
-                        sends, isBehind, store::publish, room, waiting, () -> maxWaitNanos, host.clock());
+                        sends,
+                        isBehind,
+                        store::publish,
+                        room,
+                        waiting,
+                        () -> maxWaitNanos,
+                        host.clock());
         var admission = new SendAdmission(shared, gates);
         configure(room);
         host.live().onChange(() -> configure(room));

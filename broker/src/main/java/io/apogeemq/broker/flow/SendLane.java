@@ -72,7 +72,7 @@ final class SendLane {
             long arrivedNanos,
             int messages,
             int bytes,
-            int heapBytes) {}
+            int memoryBytes) {}
 
     /** For which send the lane has stopped reading its connection. */
     private enum Pause {
@@ -90,7 +90,7 @@ final class SendLane {
     private final Runnable roomWaiter = this::onRoom;
     private long arrivals;
     private long urgentBelow; // sends with a lower sequence wait neither for room nor for the quota
-    private long heapBytes;
+    private long memoryBytes;
     private Turn turn; // null if none is booked
     private Future<?> timer; // null if none is set
     private long timerDueNanos;
@@ -106,9 +106,9 @@ final class SendLane {
 
     /** Takes a send. Call while its connection is being read. */
     void add(RemotingCommand request, Reply reply, long nowNanos) {
-        int size = KeptRequest.heapBytes(request);
+        int size = KeptRequest.memoryBytes(request);
         WaitingSends waiting = shared.waiting();
-        boolean hasRoom = waiting.hasRoom(size, gate.waitingBytes(), heapBytes);
+        boolean hasRoom = waiting.hasRoom(size, gate.waitingBytes(), memoryBytes);
         // More leave than arrive. Otherwise a busy producer's lane would outlast the shortage.
         long leavingBytes = 2L * size;
         if (hasRoom) {
@@ -160,7 +160,8 @@ final class SendLane {
                         () -> {
                             stopped = done;
                             urgentBelow = Long.MAX_VALUE;
-                            publishThenAnswer(() -> advance(BYTES_AT_A_TIME, shared.clock().nanoTime()));
+                            publishThenAnswer(
+                                    () -> advance(BYTES_AT_A_TIME, shared.clock().nanoTime()));
                         });
         return isQueued ? done : CompletableFuture.completedFuture(null);
     }
@@ -175,7 +176,7 @@ final class SendLane {
                         SendRequests.bytes(request),
                         size);
         queueOf(send).add(send);
-        heapBytes += size;
+        memoryBytes += size;
         gate.addWaitingBytes(size);
         shared.waiting().add(size);
     }
@@ -203,7 +204,7 @@ final class SendLane {
         long left = maxBytes;
         Send send;
         while (left > 0 && (send = first()) != null && (delayNanos = admit(send, nowNanos)) == 0) {
-            left -= send.heapBytes();
+            left -= send.memoryBytes();
             store(send);
         }
         if (delayNanos > 0) {
@@ -213,7 +214,7 @@ final class SendLane {
             end();
             return;
         }
-        if (pause != Pause.NONE && shared.waiting().hasRoom(0, gate.waitingBytes(), heapBytes)) {
+        if (pause != Pause.NONE && shared.waiting().hasRoom(0, gate.waitingBytes(), memoryBytes)) {
             resumeReading();
         }
         if (pause == Pause.LARGE) {
@@ -298,7 +299,7 @@ final class SendLane {
             Send late = answered.getFirst();
             shared.waiting().countRefusedLate();
             refuse(
-                    remove(late).reply(),
+                    remove(late).giveUp(),
                     "[TIMEOUT_CLEAN_QUEUE]",
                     cause(),
                     nowNanos - late.arrivedNanos());
@@ -309,7 +310,7 @@ final class SendLane {
     private void dropIfClosed() {
         while (!answered.isEmpty() && !connection.isOpen()) {
             remove(answered.getFirst())
-                    .reply()
+                    .giveUp()
                     .fail(ResponseCode.SYSTEM_BUSY, "the connection is closed");
         }
     }
@@ -344,9 +345,9 @@ final class SendLane {
     /** Removes the first send of either queue. */
     private KeptRequest remove(Send send) {
         queueOf(send).removeFirst();
-        heapBytes -= send.heapBytes();
-        gate.addWaitingBytes(-send.heapBytes());
-        shared.waiting().remove(send.heapBytes());
+        memoryBytes -= send.memoryBytes();
+        gate.addWaitingBytes(-send.memoryBytes());
+        shared.waiting().remove(send.memoryBytes());
         return send.request();
     }
 
@@ -375,7 +376,7 @@ final class SendLane {
     }
 
     private ArrayDeque<Send> queueOf(Send send) {
-        return send.request().reply().isWanted() ? answered : oneways;
+        return send.request().isAnswered() ? answered : oneways;
     }
 
     private long nanosLeft(Send send, long nowNanos) {

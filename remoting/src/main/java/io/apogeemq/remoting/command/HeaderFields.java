@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.command;
 
+import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
@@ -169,6 +170,36 @@ public final class HeaderFields implements CommandHeader {
     /** A copy that stays valid and may be passed to another thread. */
     public HeaderFields copy() {
         return new HeaderFields(Arrays.copyOf(data, dataLength), new FieldTable(table));
+    }
+
+    /** The bytes that {@link #pack} writes. */
+    int packedBytes() {
+        return dataLength + Integer.BYTES * (2 + 4 * size());
+    }
+
+    /** Writes the header's bytes and the positions of its fields, for {@link #unpack} in this process. */
+    void pack(ByteBuf out) {
+        out.writeInt(dataLength)
+                .writeBytes(data, 0, dataLength)
+                .writeInt(isPresent() ? size() : -1);
+        for (int i = 0; i < size(); i++) {
+            out.writeInt(table.nameOffset(i)).writeInt(table.nameLength(i));
+            out.writeInt(table.valueOffset(i)).writeInt(table.valueLength(i));
+        }
+    }
+
+    static HeaderFields unpack(ByteBuf in) {
+        byte[] data = new byte[in.readInt()];
+        in.readBytes(data);
+        HeaderFields fields = new HeaderFields(data, new FieldTable());
+        int count = in.readInt();
+        if (count >= 0) {
+            fields.markPresent();
+        }
+        for (int i = 0; i < count; i++) {
+            fields.add(in.readInt(), in.readInt(), in.readInt(), in.readInt());
+        }
+        return fields;
     }
 
     @Override

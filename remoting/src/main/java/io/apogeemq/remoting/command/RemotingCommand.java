@@ -233,6 +233,26 @@ public final class RemotingCommand {
                 encoding);
     }
 
+    /**
+     * Returns a copy of a received command whose header and body are in one direct buffer. It can only
+     * be {@link #unpack}ed, once, or {@link #release}d.
+     */
+    public RemotingCommand pack() {
+        int bodyBytes = body.readableBytes();
+        ByteBuf packed = body.alloc().directBuffer(fields().packedBytes() + bodyBytes);
+        fields().pack(packed);
+        packed.writeBytes(body, body.readerIndex(), bodyBytes);
+        return new RemotingCommand(
+                code, flag, version, language, opaque, remark, null, packed, encoding);
+    }
+
+    /** The command that was {@link #pack}ed. It takes the buffer over, and must be {@link #release}d. */
+    public RemotingCommand unpack() {
+        HeaderFields fields = HeaderFields.unpack(body);
+        return new RemotingCommand(
+                code, flag, version, language, opaque, remark, fields, body.slice(), encoding);
+    }
+
     /** Size of header and body of a received command, which is the memory of a detached one. */
     public int receivedBytes() {
         return fields().headerBytes() + body.readableBytes();

@@ -1,12 +1,13 @@
 package io.apogeemq.remoting.server;
 
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.netty.buffer.Unpooled;
+import io.netty.util.internal.PlatformDependent;
 
 /**
- * A request that a processor puts off, with its reply. It is copied to the heap: it holds no read
- * buffer, takes nothing from the memory for frames, and needs no release. Its keeper limits how many
- * there are.
+ * A request that a processor puts off, with its reply. It is copied, so that it holds no read buffer,
+ * and to direct memory: on the heap, thousands of them would make each collection a long pause for all
+ * connections. Its keeper limits how many there are, and ends each with {@link #process} or {@link
+ * #giveUp}.
  *
  * <p>Threads: one at a time.
  */
@@ -14,30 +15,41 @@ public final class KeptRequest {
     /** The objects around header and body, with the index of a send's fields. */
     private static final int OVERHEAD_BYTES = 768;
 
-    private final RemotingCommand request;
+    private final RemotingCommand packed;
     private final Reply reply;
 
     public KeptRequest(RemotingCommand request, Reply reply) {
-        RemotingCommand detached = request.detach();
-        try {
-            this.request = detached.withBody(Unpooled.wrappedBuffer(request.bodyBytes()));
-        } finally {
-            detached.release();
-        }
+        this.packed = request.pack();
         this.reply = reply;
     }
 
-    /** The heap that keeping this request would take. */
-    public static int heapBytes(RemotingCommand request) {
+    /** What all kept requests may take. Frames have half of the direct memory, and answers need some. */
+    public static long budgetBytes() {
+        return Math.min(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory()) / 4;
+    }
+
+    /** The memory that keeping this request would take. */
+    public static int memoryBytes(RemotingCommand request) {
         return request.receivedBytes() + OVERHEAD_BYTES;
     }
 
-    public Reply reply() {
-        return reply;
+    /** Whether its sender waits for an answer. */
+    public boolean isAnswered() {
+        return reply.isWanted();
     }
 
     /** Processes it now; an exception becomes the answer, as for any request. */
     public void process(RequestProcessor processor) {
-        RequestDispatcher.run(processor, request, reply);
+        try {
+            RequestDispatcher.run(processor, packed.unpack(), reply);
+        } finally {
+            packed.release();
+        }
+    }
+
+    /** Frees the request without processing it; the caller answers. */
+    public Reply giveUp() {
+        packed.release();
+        return reply;
     }
 }

@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.command;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.netty.buffer.ByteBuf;
@@ -58,6 +59,25 @@ class HeaderCodecTest {
         assertEquals(small, fields.requireInt("small"));
         assertEquals(flag, fields.booleanOr("flag", !flag));
         assertEquals(false, fields.has("absent"));
+    }
+
+    @Property(tries = 200)
+    void aPackedCommandKeepsItsFieldsAndBodyInOneBuffer(
+            @ForAll("fields") Map<String, String> fields,
+            @ForAll SerializeType encoding,
+            @ForAll byte[] body) {
+        RemotingCommand command = RemotingCommand.request(7, out -> fields.forEach(out::put), body);
+        command.answer(3, encoding);
+        RemotingCommand packed = throughTheWire(command).pack();
+
+        RemotingCommand read = packed.unpack();
+
+        Map<String, String> readFields = new LinkedHashMap<>();
+        read.fields().forEach(readFields::put);
+        assertEquals(fields, readFields);
+        assertArrayEquals(body, read.bodyBytes());
+        read.release();
+        assertEquals(0, packed.body().refCnt());
     }
 
     private static RemotingCommand throughTheWire(RemotingCommand command) {
