@@ -70,10 +70,18 @@ public final class FlowCalls {
         assertEquals(ResponseCode.SUCCESS, broker.call(request).code());
     }
 
-    /** For a connection of its own. */
+    /** With a connection of its own, which is open: requests made while it opens have no order. */
     public RemotingClient otherClient() {
-        return new RemotingClient(
-                ClientConfig.DEFAULT, broker.loops(), ProcessorTable.NONE, ConnectionListener.NONE);
+        var client =
+                new RemotingClient(
+                        ClientConfig.DEFAULT,
+                        broker.loops(),
+                        ProcessorTable.NONE,
+                        ConnectionListener.NONE);
+        var status =
+                RemotingCommand.request(RequestCode.GET_BROKER_RUNTIME_INFO, CommandHeader.EMPTY);
+        BrokerFixture.get(broker.callAsync(client, status));
+        return client;
     }
 
     public static RemotingCommand request(String topic, int number, int bytes) {
