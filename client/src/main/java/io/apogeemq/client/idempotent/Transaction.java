@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
 final class Transaction implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Transaction.class);
     private static final String INVALID_TERMINATION = "2D000";
+    private static final String ACTIVE_TRANSACTION = "25001";
 
     private final Connection connection;
     private final boolean wasAutoCommit;
@@ -71,6 +72,10 @@ final class Transaction implements AutoCloseable {
                             + " commit it, or throw to roll it back",
                     INVALID_TERMINATION);
         }
+        if (name.equals("setTransactionIsolation")) {
+            requireIsolation((Integer) arguments[0]);
+            return null; // H2 would commit, even for the same level
+        }
         if (name.equals("close")) {
             return null; // try-with-resources is a habit
         }
@@ -81,6 +86,15 @@ final class Transaction implements AutoCloseable {
             return method.invoke(connection, arguments);
         } catch (InvocationTargetException e) {
             throw e.getCause();
+        }
+    }
+
+    private void requireIsolation(int level) throws SQLException {
+        if (level != connection.getTransactionIsolation()) {
+            throw new SQLException(
+                    "the isolation level can't change here: the id store has begun the transaction;"
+                            + " set it on the data source",
+                    ACTIVE_TRANSACTION);
         }
     }
 

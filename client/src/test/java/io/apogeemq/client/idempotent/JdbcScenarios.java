@@ -193,6 +193,22 @@ abstract class JdbcScenarios {
         assertEquals(1, database.rows("ledger"));
     }
 
+    /** H2 commits when the level is set, even to the one that it has. */
+    @ParameterizedTest
+    @ValueSource(ints = {Connection.TRANSACTION_READ_COMMITTED, Connection.TRANSACTION_SERIALIZABLE})
+    void recordsNoIdOfFailedWorkThatSetsTheIsolationLevel(int level) throws Exception {
+        JdbcIdStore.Work<Exception> work =
+                jdbc -> {
+                    jdbc.setTransactionIsolation(level);
+                    bookAndThrow(jdbc);
+                };
+
+        Exception failure = assertThrows(Exception.class, () -> ids.runOnce("p-1", work));
+
+        assertEquals(0, database.rows("consumed_ids"));
+        assertEquals(level == Connection.TRANSACTION_READ_COMMITTED, failure instanceof IOException);
+    }
+
     @Test
     void failsWorkThatGoesOnAfterItsTransactionWasRolledBack() throws Exception {
         JdbcIdStore.Work<SQLException> work =
