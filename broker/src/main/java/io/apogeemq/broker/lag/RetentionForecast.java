@@ -24,9 +24,9 @@ record RetentionForecast(RetentionConfig config, double diskRatio, long nowMilli
         return config.isForced() && diskRatio > config.forceRatio() ? 0 : untilDeleted(storeMillis);
     }
 
-    /** The newest file stays until later messages have filled it. */
+    /** The newest file stays until later messages have filled it, which can be at once. */
     long ofNewestFile() {
-        return untilDeleted(nowMillis);
+        return ofMessage(nowMillis);
     }
 
     /** Dead letters also expire one by one, at any hour. */

@@ -34,6 +34,12 @@ class RetentionForecastTest {
     }
 
     @Test
+    void aFullDiskTakesTheNewestFileAsSoonAsItIsFilled() {
+        assertEquals(72 * HOUR, at(NOON, 0.8).ofNewestFile());
+        assertEquals(0, at(NOON, 0.86).ofNewestFile());
+    }
+
+    @Test
     void deadLettersExpireAtAnyHour() {
         assertEquals(2 * HOUR, at(NOON, 0.5).ofDeadLetter(NOON - 70 * HOUR));
     }
