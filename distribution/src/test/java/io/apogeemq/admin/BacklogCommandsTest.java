@@ -1,5 +1,7 @@
 package io.apogeemq.admin;
 
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.common.group.ConsumeFrom;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static io.apogeemq.admin.CommandLineRun.assertDone;
@@ -150,6 +153,17 @@ class BacklogCommandsTest {
         assertEquals(1, noGroup.exitCode());
         assertTrue(noGroup.err().contains("[nobody] does not exist"), noGroup.err());
         assertEquals(2, run("cloneGroupOffset -s idle -d idle -t Untouched").exitCode());
+    }
+
+    /** As from a script whose variable is not set. Brokers take an empty name for all groups. */
+    @Test
+    void takesAnEmptyNameForNoGroup() {
+        CommandLineRun run = CommandLineRun.at(first, "consumerProgress", "-g", "");
+
+        assertEquals(2, run.exitCode(), run::toString);
+        try (AdminClient admin = AdminClient.connect(first.nameServerAddress())) {
+            assertThrows(ClientConfigException.class, () -> admin.backlog().ofGroup(""));
+        }
     }
 
     /** A queue with two messages on each broker, and a group at their start. */

@@ -1,6 +1,7 @@
 package io.apogeemq.client.admin;
 
 import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -49,18 +50,25 @@ public final class Backlog {
 
     /** The lag of a group in all its topics. */
     public LagReport ofGroup(String group) {
-        return collect(groups.brokerAddresses(group), group, "");
+        return collect(groups.brokerAddresses(named(group)), group, "");
     }
 
     /** The lag of a group in one topic, even if it has never consumed from it. */
     public LagReport ofGroup(String group, String topic) {
-        return collect(topics.addresses(topic, Optional.empty()), group, topic);
+        return collect(topics.addresses(topic, Optional.empty()), named(group), topic);
     }
 
     /** The lag of a group on the brokers of one cluster. */
     public LagReport ofGroupInCluster(String group, String clusterName) {
-        return collect(
-                cluster.masters(clusterName).stream().map(BrokerNode::address).toList(), group, "");
+        return collect(Groups.onePerName(cluster.brokers(clusterName)), named(group), "");
+    }
+
+    /** A broker would answer with the lag of all groups. */
+    private static String named(String group) {
+        if (group.isEmpty()) {
+            throw new ClientConfigException("the group is empty; name one, or use onBroker for all");
+        }
+        return group;
     }
 
     /** The lag of all groups with offsets on one broker. */

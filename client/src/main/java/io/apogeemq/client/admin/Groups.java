@@ -28,7 +28,9 @@ import io.apogeemq.remoting.protocol.group.ProducerConnection;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -101,7 +103,14 @@ public final class Groups {
                     .map(Topics::addressOf)
                     .toList();
         }
-        return cluster.masters().stream().map(BrokerNode::address).toList();
+        return onePerName(cluster.brokers());
+    }
+
+    /** The master of each broker name; without one its first slave, or its queues would be missed. */
+    static List<String> onePerName(List<BrokerNode> sortedByNameAndId) {
+        Map<String, String> addresses = new LinkedHashMap<>();
+        sortedByNameAndId.forEach(it -> addresses.putIfAbsent(it.brokerName(), it.address()));
+        return List.copyOf(addresses.values());
     }
 
     /** The members of a group from the first broker that has any; empty if none is online. */
@@ -151,8 +160,7 @@ public final class Groups {
 
     /** The offsets of a group on the brokers of one cluster. */
     public ConsumeStats progressInCluster(String group, String clusterName) {
-        return progress(
-                group, "", cluster.masters(clusterName).stream().map(BrokerNode::address).toList());
+        return progress(group, "", onePerName(cluster.brokers(clusterName)));
     }
 
     private ConsumeStats progress(String group, String topic, List<String> addresses) {

@@ -45,9 +45,8 @@ public final class ConsumerProgress {
     }
 
     private static void run(Invocation call) {
-        Optional<String> group = call.arguments().text("groupName");
-        if (group.isPresent()) {
-            runOne(call, group.get());
+        if (call.arguments().has("groupName")) {
+            runOne(call, call.arguments().require("groupName"));
         } else {
             runOverview(call);
         }

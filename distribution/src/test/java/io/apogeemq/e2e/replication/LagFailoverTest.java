@@ -1,6 +1,7 @@
 package io.apogeemq.e2e.replication;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.common.group.ConsumeFrom;
@@ -67,6 +68,36 @@ class LagFailoverTest {
             assertEquals(OptionalLong.of(delayed), lag.waitingRetries());
             assertEquals(2, lag.ready());
             assertEquals(0, lag.lost());
+        }
+    }
+
+    /** The group has no retry topic, by which its brokers are found otherwise. */
+    @Test
+    void aSlaveAnswersForItsMissingMaster() {
+        try (BrokerGroup group = new BrokerGroup(directory);
+                AdminClient admin = AdminClient.connect(group.nameServers())) {
+            String master = group.startMaster("a").address();
+            group.admin("updateTopic", "-b", master, "-t", "Orders", "-r", "1", "-w", "1");
+            group.admin("updateSubGroup", "-b", master, "-g", "G");
+            admin.backlog()
+                    .reset(master, new ResetOffsetRequestHeader("Orders", "G", 0, 0, -1, true));
+            String slave = group.startSlave("b", 1).address();
+            await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> admin.backlog().onBroker(slave, "G", "").size() == 1);
+
+            group.stop("a");
+            await().atMost(PATIENCE)
+                    .until(
+                            () ->
+                                    admin.cluster().brokers().stream()
+                                            .map(BrokerNode::address)
+                                            .toList()
+                                            .equals(List.of(slave)));
+
+            assertEquals(1, admin.backlog().ofGroup("G").topics().size());
+            assertEquals(1, admin.backlog().ofGroupInCluster("G", "Cluster").topics().size());
+            assertEquals(1, admin.groups().progressInCluster("G", "Cluster").offsetTable().size());
         }
     }
 
