@@ -66,7 +66,8 @@ public final class Backlog {
     /** A broker would answer with the lag of all groups. */
     private static String named(String group) {
         if (group.isEmpty()) {
-            throw new ClientConfigException("the group is empty; name one, or use onBroker for all");
+            throw new ClientConfigException(
+                    "the group is empty; name one, or use onBroker for all");
         }
         return group;
     }

@@ -195,7 +195,8 @@ abstract class JdbcScenarios {
 
     /** H2 commits when the level is set, even to the one that it has. */
     @ParameterizedTest
-    @ValueSource(ints = {Connection.TRANSACTION_READ_COMMITTED, Connection.TRANSACTION_SERIALIZABLE})
+    @ValueSource(
+            ints = {Connection.TRANSACTION_READ_COMMITTED, Connection.TRANSACTION_SERIALIZABLE})
     void recordsNoIdOfFailedWorkThatSetsTheIsolationLevel(int level) throws Exception {
         JdbcIdStore.Work<Exception> work =
                 jdbc -> {
@@ -206,7 +207,8 @@ abstract class JdbcScenarios {
         Exception failure = assertThrows(Exception.class, () -> ids.runOnce("p-1", work));
 
         assertEquals(0, database.rows("consumed_ids"));
-        assertEquals(level == Connection.TRANSACTION_READ_COMMITTED, failure instanceof IOException);
+        assertEquals(
+                level == Connection.TRANSACTION_READ_COMMITTED, failure instanceof IOException);
     }
 
     @Test
