@@ -346,10 +346,14 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
     /** Looks for a new master meanwhile. No pause reaches into the last quarter of the time. */
     private void tryAgainStaying() {
         routes().refreshIfOlderThan(message.topic(), STALE_ROUTE_WHILE_STAYING);
+        long pauseMillis = triesWhileStaying++ == 0 ? PAUSE_MILLIS : STAYING_PAUSE_MILLIS;
+        long stayNanos =
+                routes().cachedForSending(message.topic())
+                        .map(this::stayNanos)
+                        .orElse(Long.MAX_VALUE);
         long untilLastQuarter = leftNanos() - timeoutNanos / 4;
-        tryAfter(
-                triesWhileStaying++ == 0 ? PAUSE_MILLIS : STAYING_PAUSE_MILLIS,
-                untilLastQuarter > 0 ? untilLastQuarter : leftNanos());
+        long maxNanos = untilLastQuarter > 0 ? untilLastQuarter : leftNanos();
+        tryAfter(pauseMillis, stayNanos > 0 ? maxNanos : 0);
     }
 
     private void tryAfter(long pauseMillis, long maxNanos) {
