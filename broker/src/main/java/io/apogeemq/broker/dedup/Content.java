@@ -43,6 +43,9 @@ final class Content {
     private static final List<String> TRACING_PREFIXES =
             List.of("traceparent", "tracestate", "x-b3-", "uber-trace-id", "sw8");
 
+    private static final byte[] REAL_TOPIC =
+            PropertyKeys.REAL_TOPIC.getBytes(StandardCharsets.US_ASCII);
+
     private final Kind kind;
     private final int flag;
     private final int compression;
@@ -95,9 +98,19 @@ final class Content {
         return property(PropertyKeys.UNIQUE_KEY);
     }
 
-    /** Whether it is a retry or dead letter that a consumer sends to its original topic. */
+    /** Whether a consumer of the topic sends it there again: it has failed there, or waited. */
     boolean returnsTo(String topic) {
-        return property(PropertyKeys.RETRY_TOPIC).equals(topic);
+        return property(PropertyKeys.RETRY_TOPIC).equals(topic) || waitedFor().equals(topic);
+    }
+
+    /** The real topic as the producer sent it. Of a message that is to wait, the last one is ours. */
+    private String waitedFor() {
+        int end = properties.length;
+        if (kind == Kind.DELAYED || kind == Kind.HALF) {
+            long ours = PropertyScanner.find(properties, 0, end, REAL_TOPIC);
+            end = PropertyScanner.position(ours) - REAL_TOPIC.length - 1;
+        }
+        return PropertyScanner.text(properties, 0, end, REAL_TOPIC);
     }
 
     boolean hasKeys() {

@@ -103,9 +103,11 @@ public final class Deduplicator implements AutoCloseable {
     /**
      * Continues a request on the thread {@code dedup}, when the keys are loaded.
      *
+     * @return false if too many requests wait and this one is one-way: it can't be refused, so the
+     *     caller stores it without a comparison
      * @throws RequestRefused if too many requests wait
      */
-    public void handOver(
+    public boolean handOver(
             RemotingCommand request, Reply reply, boolean isOnIoThread, RequestProcessor next) {
         Connection connection = reply.connection();
         RequestProcessor whenLoaded =
@@ -125,6 +127,9 @@ public final class Deduplicator implements AutoCloseable {
         waiting.enter(connection);
         if (!reply.handOver(request, thread, whenLoaded)) {
             waiting.leave(connection);
+            if (!reply.isWanted()) {
+                return false;
+            }
             throw new RequestRefused(
                     ResponseCode.SYSTEM_BUSY,
                     "[OVERLOAD]system busy: too many sends wait to be compared with earlier ones,"
@@ -133,6 +138,7 @@ public final class Deduplicator implements AutoCloseable {
         if (isOnIoThread) {
             waiting.pauseIfMany(connection);
         }
+        return true;
     }
 
     /** On the thread {@code dedup}. */

@@ -53,6 +53,7 @@ final class FirstCopies {
             boolean isRepeat =
                     sentTo(record).equals(rule.topic())
                             && !store.wasDeletedAfter(rule.topic(), physicalOffset)
+                            && (waits(record) || rule.hasQueue(record.queueId()))
                             && store.now() - record.storeTimestamp() <= rule.windowMillis()
                             && rule.isRepeat(Content.of(slice), message)
                             && !isCancelled(record);

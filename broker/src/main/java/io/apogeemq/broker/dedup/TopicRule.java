@@ -33,6 +33,11 @@ record TopicRule(TopicConfig config, long windowMillis, boolean isByKey, long se
         return config.topicName();
     }
 
+    /** False for a queue that was removed: nobody reads what it still holds. */
+    boolean hasQueue(int queueId) {
+        return queueId < Math.max(config.readQueueNums(), config.writeQueueNums());
+    }
+
     /** Equal for a message and its repeats; {@link Fingerprint#ABSENT} without id and keys. Hot. */
     long fingerprint(
             byte[] properties,

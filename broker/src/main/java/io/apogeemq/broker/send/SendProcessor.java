@@ -167,8 +167,9 @@ public final class SendProcessor implements RequestProcessor {
                 createTopicFirst(header, request, reply);
                 return;
             }
-            if (thread != On.DEDUP && deduplicator.mustWait(topic, reply.connection())) {
-                compareFirst(request, reply, thread);
+            if (thread != On.DEDUP
+                    && deduplicator.mustWait(topic, reply.connection())
+                    && waitsForComparison(request, reply, thread)) {
                 return;
             }
             int queueId = checks.queueId(topic, header, reply.connection());
@@ -250,13 +251,13 @@ public final class SendProcessor implements RequestProcessor {
         Claim claim = scratch.get().claim();
         boolean deduplicates = claim.begin(topic);
         if (deduplicates && !claim.tryTake(message)) {
-            if (thread != On.DEDUP) {
-                compareFirst(request, reply, thread);
-                return;
-            }
-            Optional<FirstCopy> first = claim.takeUnlessRepeat(message);
-            if (first.isPresent()) {
-                repeats.acknowledge(header.topic(), first.get(), properties, reply);
+            if (thread == On.DEDUP) {
+                Optional<FirstCopy> first = claim.takeUnlessRepeat(message);
+                if (first.isPresent()) {
+                    repeats.acknowledge(header.topic(), first.get(), properties, reply);
+                    return;
+                }
+            } else if (waitsForComparison(request, reply, thread)) {
                 return;
             }
         }
@@ -298,9 +299,12 @@ public final class SendProcessor implements RequestProcessor {
         return receipt;
     }
 
-    /** Rare: a message may have been sent before, and only the disk can tell. */
-    private void compareFirst(RemotingCommand request, Reply reply, On thread) {
-        deduplicator.handOver(
+    /**
+     * Rare: a message may have been sent before, and only the disk can tell. False for a one-way send
+     * that finds no room to wait.
+     */
+    private boolean waitsForComparison(RemotingCommand request, Reply reply, On thread) {
+        return deduplicator.handOver(
                 request, reply, thread == On.IO, (kept, same) -> process(kept, same, On.DEDUP));
     }
 
@@ -365,10 +369,11 @@ public final class SendProcessor implements RequestProcessor {
         if (deduplicates && !claim.tryTake(batch)) {
             if (thread == On.DEDUP) {
                 storeWithoutRepeats(batch, claim, properties, reply);
-            } else {
-                compareFirst(request, reply, thread);
+                return;
             }
-            return;
+            if (waitsForComparison(request, reply, thread)) {
+                return;
+            }
         }
         if (append(batch, claim, reply, thread) instanceof BatchOutcome.Appended appended) {
             ackPolicy.acknowledge(

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.broker.flow.FlowCalls;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
@@ -143,6 +144,50 @@ class RepeatedSendsTest {
     }
 
     @Test
+    void aDeliveredMessageThatIsSentToWaitAgainIsNoRepeat() {
+        String delayed = "UNIQ_KEY=a KEYS=k DELAY=18";
+        for (String topic : List.of(BY_ID, BY_KEY)) {
+            String received = delayed + " REAL_TOPIC=" + topic + " REAL_QID=0";
+            assertAllStored(topic, delayed, received, received);
+
+            String forwarded = "UNIQ_KEY=b KEYS=l DELAY=18 REAL_TOPIC=Other REAL_QID=0";
+            assertEquals(send(topic, 0, forwarded), send(topic, 0, forwarded));
+        }
+    }
+
+    @Test
+    void aFirstCopyInAQueueThatWasRemovedDoesNotCount() {
+        Map<String, String> kept = send(BY_ID, 0, "UNIQ_KEY=a");
+        send(BY_ID, 1, "UNIQ_KEY=b");
+        Map<String, String> waiting = send(BY_ID, 1, "UNIQ_KEY=c DELAY=18");
+
+        receipt(new FlowCalls(broker).topic(BY_ID, "")); // with one queue
+
+        assertEquals(kept, send(BY_ID, 0, "UNIQ_KEY=a"));
+        assertEquals("0:1", positions(broker.call(single(BY_ID, 0, "UNIQ_KEY=b"))));
+        assertEquals(waiting, send(BY_ID, 0, "UNIQ_KEY=c DELAY=18"));
+    }
+
+    @Test
+    void noOneWaySendIsDroppedWhenAQuotaLetsGoOfMoreThanCanWait() {
+        int messages = 3 * Deduplicator.MAX_WAITING_REQUESTS;
+        FlowCalls flow = new FlowCalls(broker);
+        receipt(setTopic(broker, BY_ID, "+quota.messagesPerSecond=1"));
+        try (RemotingClient flood = newClient()) {
+            receipt(BrokerFixture.get(broker.callAsync(flood, single(BY_KEY, 0, "KEYS=loads"))));
+            for (int i = 0; i < messages; i++) {
+                flood.oneway(broker.address(), single(BY_ID, 0, "UNIQ_KEY=a number=" + i));
+            }
+            FlowCalls.until(
+                    () -> flow.status("apogee.sendsWaiting") > Deduplicator.MAX_WAITING_REQUESTS);
+
+            receipt(setTopic(broker, BY_ID, "-quota.messagesPerSecond"));
+
+            broker.awaitVisible(BY_ID, 0, messages);
+        }
+    }
+
+    @Test
     void retryTopicsStoreEverySend() {
         receipt(setTopic(broker, "%RETRY%CG", "+dedup.window=10m"));
 
@@ -202,12 +247,7 @@ class RepeatedSendsTest {
         int rounds = 300;
         List<CompletableFuture<Answer>> singles = new ArrayList<>();
         List<CompletableFuture<Answer>> pairs = new ArrayList<>();
-        try (RemotingClient other =
-                new RemotingClient(
-                        ClientConfig.DEFAULT,
-                        broker.loops(),
-                        ProcessorTable.NONE,
-                        ConnectionListener.NONE)) {
+        try (RemotingClient other = newClient()) {
             BrokerFixture.get(broker.callAsync(other, single(BY_KEY, 0, "KEYS=loads")));
             for (int i = 0; i < rounds; i++) {
                 singles.add(broker.callAsync(single(BY_ID, 0, "UNIQ_KEY=" + i)));
@@ -360,6 +400,11 @@ class RepeatedSendsTest {
 
     private Map<String, String> send(String topic, int queueId, String properties) {
         return receipt(broker.call(single(topic, queueId, properties)));
+    }
+
+    private RemotingClient newClient() {
+        return new RemotingClient(
+                ClientConfig.DEFAULT, broker.loops(), ProcessorTable.NONE, ConnectionListener.NONE);
     }
 
     private void assertAllStored(String topic, String... messages) {
