@@ -159,7 +159,9 @@ class RequestReplyTest {
         CompletableFuture<Message> second = producer.requestAsync(question(), LONG);
 
         CompletableFuture<Message> third = producer.requestAsync(question(), LONG);
-        await().until(() -> broker.sentBodies().size() == 2); // sends have a limit of their own
+        await().until(() -> broker.sentBodies().size() == 2);
+        // Sends have a limit of their own. Both are answered before a later one is.
+        await().ignoreExceptions().until(() -> producer.send(question()) != null);
         first.cancel(false);
         CompletableFuture<Message> fourth = producer.requestAsync(question(), LONG);
 
