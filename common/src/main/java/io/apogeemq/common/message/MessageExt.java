@@ -119,6 +119,9 @@ public record MessageExt(
      * The message for sending it on: with its id, body, flag, tags, keys and the application's
      * properties, but without its delay, transaction and retries. A request can still be answered.
      *
+     * <p>If it returns to the topic that it came from, {@code RETRY_TOPIC} says so. Otherwise a topic
+     * that de-duplicates would drop it as a repeat.
+     *
      * @throws IllegalStateException if the body is still compressed
      */
     public Message toMessage(String newTopic) {
@@ -135,6 +138,10 @@ public record MessageExt(
                         kept.remove(name);
                     }
                 });
+        if (newTopic.equals(topic)
+                || newTopic.equals(properties.getOr(PropertyKeys.RETRY_TOPIC, ""))) {
+            kept.put(PropertyKeys.RETRY_TOPIC, newTopic);
+        }
         return Message.builder(newTopic).flag(flag).body(body).build().withProperties(kept.build());
     }
 

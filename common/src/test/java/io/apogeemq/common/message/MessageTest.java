@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -51,6 +53,26 @@ class MessageTest {
         assertEquals(
                 Map.of(PropertyKeys.DELAY, "4"),
                 builder.delayLevel(4).build().properties().asMap());
+    }
+
+    @Test
+    void saysWhenItIsSentOnToTheTopicThatItCameFrom() {
+        MessageExt received = received("T", MessageProperties.builder());
+        MessageExt dead =
+                received("%DLQ%G", MessageProperties.builder().put(PropertyKeys.RETRY_TOPIC, "T"));
+
+        for (MessageExt message : List.of(received, dead)) {
+            assertEquals(
+                    Optional.of("T"), message.toMessage("T").property(PropertyKeys.RETRY_TOPIC));
+            assertEquals(
+                    Optional.empty(), message.toMessage("U").property(PropertyKeys.RETRY_TOPIC));
+        }
+    }
+
+    private static MessageExt received(String topic, MessageProperties.Builder with) {
+        var host = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+        return new MessageExt(
+                topic, 0, 0, 0, 0, 0, 0, host, 0, host, 0, 0, 0, new byte[1], with.build(), 0);
     }
 
     @Test
