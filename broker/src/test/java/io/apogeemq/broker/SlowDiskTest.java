@@ -97,6 +97,34 @@ class SlowDiskTest {
     }
 
     @Test
+    void sendsDoNotWaitAtAMasterThatHasTooFewSlaves() throws IOException {
+        broker =
+                new BrokerFixture(
+                        disk,
+                        directory,
+                        "brokerRole=SYNC_MASTER",
+                        "minInSyncReplicas=2",
+                        "haMaxTimeSlaveNotCatchup=600000",
+                        "maxUnflushedBytes=64k",
+                        FlowCalls.PATIENT);
+        calls = new FlowCalls(broker);
+        CompletableFuture<Answer> waiting;
+        try (PausingSlave slave = new PausingSlave(broker)) {
+            FlowCalls.until(() -> get(calls.send("T", 0, 8)).code() == ResponseCode.SUCCESS);
+            slave.pause();
+            disk.holdFlushes();
+            calls.send("T", 1, BYTES);
+            FlowCalls.until(() -> calls.status("apogee.unflushedBytes") > BYTES);
+            waiting = calls.send("T", 2, 8);
+            calls.awaitWaiting(1);
+        }
+
+        String remark = get(waiting).remark();
+
+        assertTrue(remark.contains("in-sync replicas not enough"), remark);
+    }
+
+    @Test
     void aSlowSlaveMakesSendsWaitUntilItIsGone() throws IOException {
         broker =
                 new BrokerFixture(

@@ -100,6 +100,11 @@ public final class Deduplicator implements AutoCloseable {
         return waiting.contains(connection) && rules.of(topic) != null;
     }
 
+    /** Whether so many sends of a connection wait that no more should come. */
+    public boolean hasPaused(Connection connection) {
+        return waiting.isPaused(connection);
+    }
+
     /**
      * Continues a request on the thread {@code dedup}, when the keys are loaded.
      *

@@ -23,6 +23,11 @@ final class WaitingConnections {
         return !waiting.isEmpty() && waiting.containsKey(connection);
     }
 
+    boolean isPaused(Connection connection) {
+        Waiting now = waiting.get(connection);
+        return now != null && now.isPaused;
+    }
+
     void enter(Connection connection) {
         waiting.merge(
                 connection,

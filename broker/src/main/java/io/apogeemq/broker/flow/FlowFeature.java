@@ -54,11 +54,6 @@ public final class FlowFeature {
         host.serve(UPDATE_AND_GET_GROUP_FORBIDDEN, pauses, ADMIN, ANY_ROLE);
     }
 
-    /** The same for a processor that is never behind, on a master that needs no replicas. */
-    public RequestProcessor admitting(RequestProcessor sends) {
-        return admitting(sends, connection -> false, () -> false);
-    }
-
     /**
      * Lets sends wait before they reach their processor, which stages them. Call once.
      *

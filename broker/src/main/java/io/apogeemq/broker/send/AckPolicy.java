@@ -148,6 +148,11 @@ public final class AckPolicy {
         }
     }
 
+    /** Whether {@link #requireReplicas} would throw. */
+    boolean lacksReplicas() {
+        return replicas.shortage().isPresent();
+    }
+
     /**
      * Answers at once, or when the message is as safe as configured.
      *

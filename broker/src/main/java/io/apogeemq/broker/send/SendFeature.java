@@ -49,7 +49,7 @@ public final class SendFeature {
 
         var sends = needs.map(it -> newSends(topics, stats, it));
         var replies = sends.map(this::newReplies);
-        var admitted = sends.map(flow::admitting);
+        var admitted = sends.map(it -> flow.admitting(it, it::isBehind, it::lacksReplicas));
         host.serve(SEND_MESSAGE, admitted, IO, MASTER);
         host.serve(SEND_MESSAGE_V2, admitted, IO, MASTER);
         host.serve(SEND_BATCH_MESSAGE, admitted, IO, MASTER);

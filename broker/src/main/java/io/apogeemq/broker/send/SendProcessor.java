@@ -24,6 +24,7 @@ import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageAppends;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.AppendRequest;
@@ -459,6 +460,15 @@ public final class SendProcessor implements RequestProcessor {
         }
         autoCreate.requireRoom(topic);
         return TopicConfig.of(topic, 1, 1, QueuePermission.READ_WRITE);
+    }
+
+    /** Whether a connection's sends pile up before the thread {@code dedup}. */
+    boolean isBehind(Connection connection) {
+        return deduplicator.hasPaused(connection);
+    }
+
+    boolean lacksReplicas() {
+        return ackPolicy.lacksReplicas();
     }
 
     /** Takes settings that have changed at run time. */
