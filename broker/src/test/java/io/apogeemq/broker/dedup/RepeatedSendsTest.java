@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -169,21 +170,29 @@ class RepeatedSendsTest {
     }
 
     @Test
-    void noOneWaySendIsDroppedWhenAQuotaLetsGoOfMoreThanCanWait() {
-        int messages = 3 * Deduplicator.MAX_WAITING_REQUESTS;
+    void noOneWaySendIsDroppedWhenManyConnectionsBringMoreThanCanWait() {
+        int connections = 300;
+        int each = 32;
         FlowCalls flow = new FlowCalls(broker);
-        receipt(setTopic(broker, BY_ID, "+quota.messagesPerSecond=1"));
-        try (RemotingClient flood = newClient()) {
-            receipt(BrokerFixture.get(broker.callAsync(flood, single(BY_KEY, 0, "KEYS=loads"))));
-            for (int i = 0; i < messages; i++) {
-                flood.oneway(broker.address(), single(BY_ID, 0, "UNIQ_KEY=a number=" + i));
+        receipt(setTopic(broker, BY_ID, "+quota.bytesPerSecond=1"));
+        receipt(broker.call(single(BY_ID, 1, "UNIQ_KEY=first", "x".repeat(10_000))));
+        List<RemotingClient> clients = Stream.generate(this::newClient).limit(connections).toList();
+        try {
+            int number = 0;
+            for (RemotingClient client : clients) {
+                receipt(BrokerFixture.get(broker.callAsync(client, single(BY_KEY, 0, "KEYS=k"))));
+                for (int i = 0; i < each; i++) {
+                    String sameId = "UNIQ_KEY=a number=" + number++;
+                    client.oneway(broker.address(), single(BY_ID, 0, sameId));
+                }
             }
-            FlowCalls.until(
-                    () -> flow.status("apogee.sendsWaiting") > Deduplicator.MAX_WAITING_REQUESTS);
+            flow.awaitWaiting(number);
 
-            receipt(setTopic(broker, BY_ID, "-quota.messagesPerSecond"));
+            receipt(setTopic(broker, BY_ID, "-quota.bytesPerSecond"));
 
-            broker.awaitVisible(BY_ID, 0, messages);
+            broker.awaitVisible(BY_ID, 0, number);
+        } finally {
+            clients.forEach(RemotingClient::close);
         }
     }
 
