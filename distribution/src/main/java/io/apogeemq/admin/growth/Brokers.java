@@ -10,6 +10,8 @@ import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import io.apogeemq.remoting.protocol.growth.TopicWork;
 import io.apogeemq.remoting.protocol.route.QueueData;
@@ -182,6 +184,24 @@ public final class Brokers {
                         new Remaining(
                                 count.transactions(),
                                 count.transactions() + " transactions are open")));
+    }
+
+    /**
+     * The copy jobs of a broker that have not ended. A group may have been moved past what they read.
+     *
+     * @param topic that they read or write; empty: any
+     */
+    Remaining unendedJobs(String broker, String topic) {
+        List<Remaining> jobs = new ArrayList<>();
+        for (CopyStatus job : ask(broker, admin.copyJobs()::list)) {
+            CopyOrder order = job.order();
+            if (!job.state().hasEnded()
+                    && List.of("", order.sourceTopic(), order.targetTopic()).contains(topic)) {
+                String words = "copy job '" + order.name() + "' has not ended (see copyJobs)";
+                jobs.add(new Remaining(Math.max(1, job.remaining()), words));
+            }
+        }
+        return Remaining.of(jobs);
     }
 
     /** Prepares a broker for the groups that read a topic on another one. */

@@ -39,15 +39,27 @@ record Copying(Session session, String target, String name) {
     /** What the source had at some time, and is not copied yet. */
     Remaining behind(TopicWork source) {
         CopyStatus status = status();
+        long left = uncopied(status, source);
+        if (left > 0 && status.state().hasEnded()) {
+            throw failed("has ended, but " + left + " messages have arrived since");
+        }
+        return remaining(status, left);
+    }
+
+    /** Whether only a new job can copy the rest. */
+    boolean hasEndedEarly(TopicWork source) {
+        return find().filter(job -> job.state() != CopyStatus.State.STOPPED)
+                .map(job -> job.state().hasEnded() && uncopied(job, source) > 0)
+                .orElse(true);
+    }
+
+    private static long uncopied(CopyStatus status, TopicWork source) {
         long left = 0;
         for (QueueProgress queue : status.queues()) {
             long next = Math.max(queue.nextOffset(), source.begins().get(queue.queueId()));
             left += Math.max(0, source.ends().get(queue.queueId()) - next);
         }
-        if (left > 0 && status.state().hasEnded()) {
-            throw failed("has ended, but " + left + " messages have arrived since");
-        }
-        return remaining(status, left);
+        return left;
     }
 
     /** Nothing once the job is complete. */

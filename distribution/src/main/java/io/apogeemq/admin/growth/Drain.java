@@ -150,7 +150,10 @@ final class Drain implements Operation {
     }
 
     private Remaining pendingWork() {
-        List<Remaining> parts = new ArrayList<>(List.of(brokers.undelivered(drained, "")));
+        // What fills queues comes first, so that whatever ends meanwhile is counted in those.
+        List<Remaining> parts = new ArrayList<>(otherPlans());
+        parts.add(brokers.unendedJobs(drained, ""));
+        parts.add(brokers.undelivered(drained, ""));
         Set<String> ignored = session.names("ignoreTopic");
         List<TopicWork> topics =
                 brokers.ask(drained, admin.growth()::topics).stream()
@@ -165,6 +168,16 @@ final class Drain implements Operation {
             topics.forEach(work -> parts.add(unread(work, admin.topics().groups(work.topic()))));
         }
         return Remaining.of(parts);
+    }
+
+    /** They can't be completed without this broker. */
+    private List<Remaining> otherPlans() {
+        return brokers.plans(drained).stream()
+                .filter(plan -> !plan.topic().equals(GrowthPlan.WHOLE_BROKER))
+                .filter(plan -> !SoleTopics.isOfDrain(plan, drained))
+                .map(plan -> "'mqadmin " + plan.command() + " -t " + plan.topic() + "'")
+                .map(command -> new Remaining(1, command + " is not complete"))
+                .toList();
     }
 
     private Remaining unread(TopicWork work, Collection<String> known) {

@@ -167,21 +167,25 @@ final class Expansion implements Operation {
     private Function<String, Optional<TopicChange>> changeTo(Function<QueueChange, Queues> stage) {
         return broker ->
                 Optional.ofNullable(changes.get(broker))
-                        .map(change -> change(broker, stage.apply(change), change.firstNewQueue()));
+                        .map(change -> change(broker, change, stage.apply(change)));
     }
 
-    private TopicChange change(String broker, Queues wanted, int firstNewQueue) {
+    private TopicChange change(String broker, QueueChange planned, Queues wanted) {
         SortedMap<String, TopicWork> placement = placement();
+        if (placement.containsKey(broker)
+                && !Queues.of(placement.get(broker).config()).equals(planned.before())) {
+            recorded.requireBegunOn(broker);
+        }
         placement.forEach((from, work) -> brokers.copyGroups(work, from, broker));
         String first = recorded.plan().brokers().get(0);
-        if (firstNewQueue == 0 && placement.keySet().containsAll(List.of(first, broker))) {
+        if (planned.before().writable() == 0 && placement.keySet().containsAll(List.of(first, broker))) {
             brokers.copyPauses(placement.get(first), broker);
         }
         List<Long> offsets =
                 IntStream.range(0, Math.max(wanted.read(), wanted.write()))
                         .mapToObj(
                                 id ->
-                                        id < firstNewQueue
+                                        id < planned.firstNewQueue()
                                                 ? GroupOffsets.NONE
                                                 : GroupOffsets.BEGIN_IF_NONE)
                         .toList();

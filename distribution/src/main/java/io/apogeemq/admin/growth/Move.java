@@ -7,6 +7,10 @@ import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
+import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
+import io.apogeemq.client.error.ClientException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import io.apogeemq.remoting.protocol.copyjob.QueueProgress;
 import io.apogeemq.remoting.protocol.growth.GroupOffsets;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan;
@@ -102,7 +106,7 @@ final class Move implements Operation {
                 new Step(
                         "copy the rest and compare counts, then open the target for writing",
                         this::copyTail,
-                        on(target, () -> withPerm(target, perm & ~QueuePermission.READ))),
+                        on(target, this::openingForWriting)),
                 new Step(
                         "wait %s for routes and until queue locks end, then set the groups' offsets and open the target for reading"
                                 .formatted(session.routeWaitWords()),
@@ -128,7 +132,9 @@ final class Move implements Operation {
             return heldLocks();
         }
         if (step == TARGET_OPEN) {
-            return lateArrivals();
+            return copying.hasEndedEarly(brokers.topic(source, topic))
+                    ? new Remaining(1, "the copy job has ended early; --finish starts another")
+                    : lateArrivals();
         }
         return step <= SOURCE_CLOSED && copying.find().isPresent()
                 ? copying.behind(brokers.topic(source, topic))
@@ -172,11 +178,14 @@ final class Move implements Operation {
                             .formatted(target));
         }
         if (!recorded.isOn(target)) {
-            // Its copy job can't do that any more.
+            // If that is gone, its copy job can't do this.
             brokers.tell(source, it -> brokers.admin().copyJobs().release(it, copying.name()));
         }
         recorded.end(source, () -> Optional.of(withPerm(source, perm)));
         if (!recorded.isOn(target)) {
+            if (isConfirmed(() -> copying.find().isPresent())) {
+                copying.discard(); // it outlives its topic, and would hold the source again
+            }
             return new Outcome("stopped", "Stopped. Topic '" + topic + "' is open at the source.");
         }
         copying.discard();
@@ -184,7 +193,8 @@ final class Move implements Operation {
             recorded.end(target, () -> Optional.of(withPerm(target, perm)));
             return new Outcome("stopped", "Stopped. Topic '" + topic + "' is open at the target.");
         }
-        if (!brokers.namesInRoute(topic).contains(source)) {
+        // The route may name a broker for two minutes after its death.
+        if (!isConfirmed(() -> brokers.findTopic(source, topic).isPresent())) {
             recorded.end(target, Optional::empty);
             return new Outcome(
                     "stopped",
@@ -196,10 +206,22 @@ final class Move implements Operation {
                 "Stopped. Topic '" + topic + "' is open at the source; the copies are deleted.");
     }
 
+    /** False also if the broker that is asked is down. */
+    private static boolean isConfirmed(BooleanSupplier question) {
+        try {
+            return question.getAsBoolean();
+        } catch (ClientException e) {
+            return false;
+        }
+    }
+
     // ---- the steps
 
     /** Should the source be lost before step 5, these offsets make groups repeat rather than skip. */
     private TopicChange creation() {
+        if (brokers.findTopic(target, topic).isPresent()) {
+            recorded.requireBegunOn(target);
+        }
         TopicWork work = brokers.topic(source, topic);
         brokers.copyGroups(work, source, target);
         List<Long> begins = Collections.nCopies(work.ends().size(), GroupOffsets.BEGIN_IF_NONE);
@@ -249,6 +271,10 @@ final class Move implements Operation {
                 IntStream.range(0, recorded.numbers(TARGET_BEGINS).size())
                         .mapToObj(CopyRange::following)
                         .toList();
+        startCopying(ranges, rate);
+    }
+
+    private void startCopying(List<CopyRange> ranges, int rate) {
         copying.start(new CopyOrder(copying.name(), source, topic, topic, false, ranges, rate));
     }
 
@@ -268,6 +294,31 @@ final class Move implements Operation {
                         "has passed %d messages of queue %d and copied %d, and the target has %d; the topic is closed until --stop opens it at the source"
                                 .formatted(passed, id, queue.copied(), stored));
             }
+        }
+    }
+
+    private TopicChange openingForWriting() {
+        if (recorded.stepOn(target) < TARGET_WRITABLE) {
+            restoreCopies();
+        }
+        return withPerm(target, perm & ~QueuePermission.READ);
+    }
+
+    /** A target that was restored, or has lost the end of its log, lacks copies that the notes count. */
+    private void restoreCopies() {
+        List<Long> below = recorded.numbers(COPIED_BELOW);
+        Predicate<QueueProgress> isCopied = it -> it.nextOffset() >= below.get(it.queueId());
+        if (copying.find().filter(job -> job.queues().stream().allMatch(isCopied)).isEmpty()) {
+            TopicWork closed = brokers.topic(source, topic);
+            startCopying(CopyOrder.UNLIMITED);
+            recorded.await(() -> copying.behind(closed));
+        }
+        List<Long> firsts = recorded.numbers(FIRST_COPIED);
+        if (copying.find().stream()
+                .flatMap(job -> job.queues().stream())
+                .anyMatch(it -> it.firstOffset() != firsts.get(it.queueId()))) {
+            throw copying.failed(
+                    "has lost copies of messages that have expired since, so offsets can't be translated: delete the topic there, and use --stop");
         }
     }
 
@@ -321,7 +372,10 @@ final class Move implements Operation {
     }
 
     private void copyLateArrivals() {
-        if (copying.find().isPresent()) {
+        TopicWork work = brokers.topic(source, topic);
+        if (copying.hasEndedEarly(work)) {
+            replaceJob(work);
+        } else {
             startCopying(CopyOrder.UNLIMITED); // in case it has halted
         }
         recorded.await(this::lateArrivals);
@@ -329,9 +383,32 @@ final class Move implements Operation {
         recorded.await(copying::incomplete);
     }
 
+    /**
+     * Repeats all that arrived after step 4. The old job may have been stopped because the source had
+     * lost messages, and given their offsets to others.
+     */
+    private void replaceJob(TopicWork atSource) {
+        List<Long> from = new ArrayList<>(recorded.numbers(COPIED_BELOW));
+        for (QueueProgress queue : copying.find().map(CopyStatus::queues).orElse(List.of())) {
+            int id = queue.queueId();
+            long copiedBelow = Math.min(queue.nextOffset(), atSource.ends().get(id));
+            from.set(id, Math.min(from.get(id), copiedBelow));
+        }
+        session.report().say("  the copy job has ended early; a new one repeats what came late");
+        copying.discard();
+        startCopying(
+                IntStream.range(0, from.size())
+                        .mapToObj(id -> new CopyRange(id, from.get(id), CopyRange.OPEN))
+                        .toList(),
+                CopyOrder.UNLIMITED);
+    }
+
     private Remaining lateArrivals() {
-        Remaining undelivered = brokers.undelivered(source, topic);
-        return Remaining.of(List.of(undelivered, copying.behind(brokers.topic(source, topic))));
+        return Remaining.of(
+                List.of(
+                        brokers.unendedJobs(source, topic),
+                        brokers.undelivered(source, topic),
+                        copying.behind(brokers.topic(source, topic))));
     }
 
     private TopicChange withPerm(String broker, int wanted) {

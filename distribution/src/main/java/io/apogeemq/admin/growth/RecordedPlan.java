@@ -108,13 +108,32 @@ final class RecordedPlan {
             Step step = all.get(number - 1);
             if (number > plan.step()) {
                 announce.accept(number - 1);
-                report.retrying(
-                        () -> plan = step.preparation().apply(plan).withStep(plan.step() + 1));
+                prepare(step);
             }
             if (taking.size() == plan.brokers().size() || number > first) {
                 GrowthPlan reached = plan.withStep(number);
                 taking.forEach(broker -> record(broker, reached, step));
             }
+        }
+    }
+
+    /** Another mqadmin may have made notes earlier. Those count that the first broker has recorded. */
+    private void prepare(Step step) {
+        GrowthPlan before = plan;
+        report.retrying(() -> plan = step.preparation().apply(before).withStep(before.step() + 1));
+        if (!plan.notes().equals(before.notes())) {
+            String first = plan.brokers().get(0);
+            record(first, plan, step);
+            report.retrying(() -> plan = copyOn(first).orElseThrow(() -> ended(first)));
+        }
+    }
+
+    /** Call if the topic is not as the plan has found it: only its own first step may have done that. */
+    void requireBegunOn(String broker) {
+        if (!isOn(broker) && copyOn(broker).isEmpty()) {
+            throw new CommandFailed(
+                    "topic '%s' has changed on broker '%s' since the plan was made: end the plan with --stop, and begin anew"
+                            .formatted(plan.topic(), broker));
         }
     }
 

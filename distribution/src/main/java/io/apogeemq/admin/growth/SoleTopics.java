@@ -70,6 +70,9 @@ record SoleTopics(Session session, String drained, String target) {
         if (TopicName.isRetry(topic) || TopicName.isDeadLetter(topic)) {
             return false; // every broker makes its own
         }
+        if (!here.isReadable() && !here.isWritable()) {
+            return false; // no client uses it
+        }
         Optional<TopicRouteData> route = session.brokers().admin().topics().findRoute(topic);
         if (route.filter(it -> !it.orderTopicConf().isEmpty()).isPresent()) {
             return true; // which refuses it

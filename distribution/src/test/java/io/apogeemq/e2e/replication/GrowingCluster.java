@@ -75,12 +75,15 @@ final class GrowingCluster implements AutoCloseable {
 
     /** Registers a member that refuses the requests of growth as unknown, as any NameServer does. */
     void registerForeign(String broker, long id) {
-        byte[] body =
-                RegisterBrokerBody.of(TopicConfigTable.of(DataVersion.NONE, List.of())).toJson();
+        register(broker, id, nameServers(), List.of());
+    }
+
+    void register(String broker, long id, String address, List<TopicConfig> topics) {
+        byte[] body = RegisterBrokerBody.of(TopicConfigTable.of(DataVersion.NONE, topics)).toJson();
         var header =
                 new RegisterBrokerRequestHeader(
                         broker,
-                        nameServers(),
+                        address,
                         "Cluster",
                         "",
                         id,
