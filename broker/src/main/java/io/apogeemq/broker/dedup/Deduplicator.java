@@ -42,7 +42,7 @@ public final class Deduplicator implements AutoCloseable {
 
     private final MessageStore store;
     private final Supplier<Collection<TopicConfig>> topics;
-    private final Predicate<SourceRecord> isOpenOrCommitted;
+    private final Predicate<SourceRecord> isCommitted;
     private final int maxKeys;
     private final Workers thread;
     private final Clock clock;
@@ -58,20 +58,20 @@ public final class Deduplicator implements AutoCloseable {
     private long reportedForgotten; // confined to the scheduler
 
     /**
-     * @param isOpenOrCommitted of a half message
+     * @param isCommitted of a half message
      * @param maxKeys a power of two
      * @param thread a single one
      */
     public Deduplicator(
             MessageStore store,
             Supplier<Collection<TopicConfig>> topics,
-            Predicate<SourceRecord> isOpenOrCommitted,
+            Predicate<SourceRecord> isCommitted,
             int maxKeys,
             Workers thread,
             Clock clock) {
         this.store = store;
         this.topics = topics;
-        this.isOpenOrCommitted = isOpenOrCommitted;
+        this.isCommitted = isCommitted;
         this.maxKeys = maxKeys;
         this.thread = thread;
         this.clock = clock;
@@ -165,7 +165,7 @@ public final class Deduplicator implements AutoCloseable {
             return;
         }
         Recalls recalls = new Recalls(store, loaded, rules, ~seed);
-        firstCopies = new FirstCopies(store, recalls, isOpenOrCommitted);
+        firstCopies = new FirstCopies(store, recalls, isCommitted);
         loadMillis = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - begin);
         keys = loaded;
         log.info(

@@ -21,13 +21,13 @@ final class FirstCopies {
     private final MessageStore store;
     private final AppendedRecords records;
     private final Recalls recalls;
-    private final Predicate<SourceRecord> isOpenOrCommitted;
+    private final Predicate<SourceRecord> isCommitted;
 
-    FirstCopies(MessageStore store, Recalls recalls, Predicate<SourceRecord> isOpenOrCommitted) {
+    FirstCopies(MessageStore store, Recalls recalls, Predicate<SourceRecord> isCommitted) {
         this.store = store;
         this.records = store.appendedRecords();
         this.recalls = recalls;
-        this.isOpenOrCommitted = isOpenOrCommitted;
+        this.isCommitted = isCommitted;
     }
 
     /** The topic that the producer named. */
@@ -56,7 +56,7 @@ final class FirstCopies {
                             && (waits(record) || rule.hasQueue(record.queueId()))
                             && store.now() - record.storeTimestamp() <= rule.windowMillis()
                             && rule.isRepeat(Content.of(slice), message)
-                            && !isCancelled(record);
+                            && !mayNeverArrive(record);
             if (!isRepeat) {
                 return Optional.empty();
             }
@@ -65,9 +65,13 @@ final class FirstCopies {
         }
     }
 
-    private boolean isCancelled(SourceRecord record) {
+    /**
+     * An open half message does not count: its producer may be asked about it any time now, and would
+     * roll back what it has only just begun. The check of transactions ends the earlier of two.
+     */
+    private boolean mayNeverArrive(SourceRecord record) {
         return switch (record.topic()) {
-            case TopicName.TRANSACTION_HALF -> !isOpenOrCommitted.test(record);
+            case TopicName.TRANSACTION_HALF -> !isCommitted.test(record);
             case TopicName.TIMER_WHEEL -> recalls.isRecalled(record);
             default -> false;
         };

@@ -16,8 +16,8 @@ public interface OpenTransactions {
     void add(long queueOffset);
 
     /**
-     * Whether a half message was delivered, or its producer can still commit it. False if that is not
-     * known. May read the disk, so not for io threads.
+     * Whether a half message was delivered. False if that is not known. May read the disk, so not for
+     * io threads.
      */
-    boolean isOpenOrCommitted(SourceRecord half);
+    boolean isCommitted(SourceRecord half);
 }

@@ -86,7 +86,7 @@ public final class SendFeature {
                 new Deduplicator(
                         host.store(),
                         () -> topics.configs().table().topics().values(),
-                        needs.transactions::isOpenOrCommitted,
+                        needs.transactions::isCommitted,
                         Deduplicator.maxKeysFor(Runtime.getRuntime().maxMemory()),
                         host.machine().workers("dedup", 1, Deduplicator.MAX_WAITING_REQUESTS),
                         host.clock());

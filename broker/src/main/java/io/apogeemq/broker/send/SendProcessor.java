@@ -291,7 +291,7 @@ public final class SendProcessor implements RequestProcessor {
                 store.append(message, receipt);
             }
             if (receipt.isStored()) {
-                if (isHalf) { // first: a repeat that waits for the claim must find it open
+                if (isHalf) {
                     transactions.add(receipt.queueOffset());
                 }
                 claim.stored(receipt);

@@ -21,9 +21,9 @@ record SentHalves(HalfMessages halves, HalfReader reader) implements OpenTransac
     }
 
     @Override
-    public boolean isOpenOrCommitted(SourceRecord half) {
+    public boolean isCommitted(SourceRecord half) {
         HalfState known = halves.state(half.queueOffset());
         HalfState state = known == HalfState.ENDED ? reader.howEnded(new HalfRecord(half)) : known;
-        return state == HalfState.OPEN || state == HalfState.COMMITTED;
+        return state == HalfState.COMMITTED;
     }
 }

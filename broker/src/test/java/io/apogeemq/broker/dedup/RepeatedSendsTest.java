@@ -65,18 +65,13 @@ class RepeatedSendsTest {
 
     @Test
     void everyKindOfMessageGetsItsFirstReceiptAlsoAfterARestart() {
-        List<String> kinds =
-                List.of(
-                        "UNIQ_KEY=a",
-                        "UNIQ_KEY=b DELAY=18",
-                        "UNIQ_KEY=c" + TIMED,
-                        "UNIQ_KEY=d" + HALF);
+        List<String> kinds = List.of("UNIQ_KEY=a", "UNIQ_KEY=b DELAY=18", "UNIQ_KEY=c" + TIMED);
         List<Map<String, String>> first = kinds.stream().map(it -> send(BY_ID, 1, it)).toList();
         assertTrue(first.get(2).containsKey("recallHandle"));
 
         broker.skip(Duration.ofSeconds(2));
         assertEquals(first, kinds.stream().map(it -> send(BY_ID, 0, it)).toList());
-        assertEquals("4", broker.status().get("apogee.dedupRepeats"));
+        assertEquals("3", broker.status().get("apogee.dedupRepeats"));
 
         broker.restart(); // on another port, which the ids of new messages would show
         assertEquals(first, kinds.stream().map(it -> send(BY_ID, 0, it)).toList());
@@ -349,13 +344,22 @@ class RepeatedSendsTest {
         end(beforeRestart, ROLLBACK);
 
         assertEquals(committed, send(BY_ID, 0, "UNIQ_KEY=a" + HALF));
-        Map<String, String> again = send(BY_ID, 0, "UNIQ_KEY=b" + HALF);
-        assertNotEquals(rolledBack, again);
+        assertNotEquals(rolledBack, send(BY_ID, 0, "UNIQ_KEY=b" + HALF));
 
         broker.restart();
         assertEquals(committed, send(BY_ID, 0, "UNIQ_KEY=a" + HALF));
-        assertEquals(again, send(BY_ID, 0, "UNIQ_KEY=b" + HALF));
         assertNotEquals(beforeRestart, send(BY_ID, 0, "UNIQ_KEY=c" + HALF));
+    }
+
+    @Test
+    void theAnswerAboutALostHalfMessageDoesNotEndItsRetry() {
+        Map<String, String> receiptLost = send(BY_ID, 0, "UNIQ_KEY=a" + HALF);
+        Map<String, String> retry = send(BY_ID, 0, "UNIQ_KEY=a" + HALF);
+
+        end(receiptLost, ROLLBACK); // asked about it while the local transaction still runs
+        end(retry, COMMIT);
+
+        broker.awaitVisible(BY_ID, 0, 1);
     }
 
     @Test

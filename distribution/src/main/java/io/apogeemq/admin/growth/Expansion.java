@@ -178,7 +178,8 @@ final class Expansion implements Operation {
         }
         placement.forEach((from, work) -> brokers.copyGroups(work, from, broker));
         String first = recorded.plan().brokers().get(0);
-        if (planned.before().writable() == 0 && placement.keySet().containsAll(List.of(first, broker))) {
+        if (planned.before().writable() == 0
+                && placement.keySet().containsAll(List.of(first, broker))) {
             brokers.copyPauses(placement.get(first), broker);
         }
         List<Long> offsets =
