@@ -161,7 +161,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             offsets,
                             delays,
                             pulls,
-                            acks,
+                            acks, this::nameServers,
                             before.map(it -> it.copyJobs));
             growth =
                     new GrowthFeature(
@@ -172,7 +172,6 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             offsets,
                             stats,
                             delays,
-                            transactions,
                             before.map(it -> it.growth));
             new QueryFeature(host);
             follower =
@@ -191,7 +190,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             new FailoverFeature(host, election);
             new BackupFeature(host, follower.tables());
             new BrokerAdminFeature(host, stats, delays, follower, roles);
-            new LagFeature(host, topics, groups, offsets, stats, delays, pulls);
+            new LagFeature(host, topics, groups, offsets, stats, delays);
             new GroupAdminFeature(host, state, topics, groups, offsets, pulls, stats);
 
             // Clients come last and leave first. Nothing below declares a request.

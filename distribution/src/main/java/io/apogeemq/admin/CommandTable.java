@@ -14,9 +14,13 @@ import io.apogeemq.admin.cluster.InSyncSets;
 import io.apogeemq.admin.cluster.StatsAll;
 import io.apogeemq.admin.cluster.StoreVerify;
 import io.apogeemq.admin.cluster.UpdateBrokerConfig;
-import io.apogeemq.admin.divert.DivertCommands;
-import io.apogeemq.admin.flow.FlowCommands;
-import io.apogeemq.admin.group.BacklogCommands;
+import io.apogeemq.admin.divert.TopicDivert;
+import io.apogeemq.admin.divert.ListCopyJobs;
+import io.apogeemq.admin.flow.UpdateQuota;
+import io.apogeemq.admin.flow.QuotaList;
+import io.apogeemq.admin.flow.PauseGroup;
+import io.apogeemq.admin.group.SkipAccumulated;
+import io.apogeemq.admin.group.CloneGroupOffset;
 import io.apogeemq.admin.group.BrokerConsumeStats;
 import io.apogeemq.admin.group.ConsumerConnections;
 import io.apogeemq.admin.group.ConsumerProgress;
@@ -25,7 +29,9 @@ import io.apogeemq.admin.group.GetConsumerConfig;
 import io.apogeemq.admin.group.ProducerConnections;
 import io.apogeemq.admin.group.ResetOffset;
 import io.apogeemq.admin.group.UpdateSubGroup;
-import io.apogeemq.admin.growth.GrowthCommands;
+import io.apogeemq.admin.growth.TopicExpand;
+import io.apogeemq.admin.growth.TopicMove;
+import io.apogeemq.admin.growth.BrokerDrain;
 import io.apogeemq.admin.message.ConsumeMessage;
 import io.apogeemq.admin.message.ListDeadLetters;
 import io.apogeemq.admin.message.QueryMessageById;
@@ -62,8 +68,7 @@ final class CommandTable {
     }
 
     static CommandTable complete() {
-        List<Command> all =
-                new java.util.ArrayList<>(
+        return new CommandTable(
                         List.of(
                                 UpdateTopic.command(),
                                 DeleteTopic.command(),
@@ -77,7 +82,7 @@ final class CommandTable {
                                 ProducerConnections.command(),
                                 GetConsumerConfig.command(),
                                 BrokerConsumeStats.command(),
-                                ResetOffset.command(),
+                                ResetOffset.command(), SkipAccumulated.command(), CloneGroupOffset.command(),
                                 ClusterList.command(),
                                 BrokerStatus.command(),
                                 HaStatusCommand.command(),
@@ -96,7 +101,7 @@ final class CommandTable {
                                 BackupCommand.command(),
                                 CleanUp.ofExpiredLog(),
                                 CleanUp.ofExpiredQueues(),
-                                SendMessage.command(),
+                                UpdateQuota.command(), QuotaList.command(), PauseGroup.pause(), PauseGroup.resume(), TopicDivert.command(), ListCopyJobs.command(), TopicExpand.command(), TopicMove.command(), BrokerDrain.command(), SendMessage.command(),
                                 ConsumeMessage.command(),
                                 QueryMessageById.command(),
                                 QueryMessageByKey.command(),
@@ -110,11 +115,6 @@ final class CommandTable {
                                 ShowDeadLetter.command(),
                                 RedriveDeadLetters.command(),
                                 BenchCommand.command()));
-        all.addAll(FlowCommands.all());
-        all.addAll(BacklogCommands.all());
-        all.addAll(DivertCommands.all());
-        all.addAll(GrowthCommands.all());
-        return new CommandTable(all);
     }
 
     List<Command> commands() {

@@ -45,6 +45,7 @@ public final class CopyJobFeature {
             DelayFeature delays,
             PullFeature pulls,
             Supplier<AckPolicy> acks,
+ Supplier<List<String>> nameServers,
             Optional<CopyJobFeature> before) {
         if (before.isPresent()) {
             jobs = before.get().jobs;
@@ -69,7 +70,7 @@ public final class CopyJobFeature {
 
         var targets = new RedriveTargets(topics.configs(), topics.system());
         Optional<CopyEngine> engine =
-                host.onMaster(() -> engine(host, state, topics, delays, targets));
+                host.onMaster(() -> engine(host, state, topics, delays, targets, nameServers));
         new RedriveFeature(host, engine, targets, acks);
 
         var rules = new CopyRules(brokerName, topics.system());
@@ -101,7 +102,7 @@ public final class CopyJobFeature {
             StateFeature state,
             TopicFeature topics,
             DelayFeature delays,
-            RedriveTargets targets) {
+            RedriveTargets targets, Supplier<List<String>> nameServers) {
         LiveConfig live = host.live();
         var maxBodyBytes = new AtomicInteger(maxBodyBytes(live));
         live.onChange(() -> maxBodyBytes.set(maxBodyBytes(live)));
@@ -114,7 +115,7 @@ public final class CopyJobFeature {
                         state.journal(),
                         state.confirmations(),
                         maxBodyBytes::get,
-                        () -> nameServers(live),
+                        nameServers,
                         host.client(),
                         host.clock());
         var engine =
@@ -130,11 +131,5 @@ public final class CopyJobFeature {
 
     private static int maxBodyBytes(LiveConfig live) {
         return (int) live.values().bytes(BrokerConfigKeys.MAX_MESSAGE_SIZE);
-    }
-
-    private static List<String> nameServers(LiveConfig live) {
-        return Stream.of(BrokerConfigKeys.EMBEDDED_NAMESRV_ADDR, BrokerConfigKeys.NAMESRV_ADDR)
-                .flatMap(key -> live.values().addresses(key).stream())
-                .toList();
     }
 }

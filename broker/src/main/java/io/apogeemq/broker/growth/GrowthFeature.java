@@ -29,7 +29,6 @@ public final class GrowthFeature {
             OffsetFeature offsets,
             StatsFeature stats,
             DelayFeature delays,
-            TransactionFeature transactions,
             Optional<GrowthFeature> before) {
         plans =
                 before.isPresent()

@@ -28,8 +28,7 @@ public final class LagFeature {
             GroupFeature groups,
             OffsetFeature offsets,
             StatsFeature stats,
-            DelayFeature delays,
-            PullFeature pulls) {
+            DelayFeature delays) {
         Optional<WaitingRetries> retries =
                 host.onMaster(
                         () -> new WaitingRetries(host.store(), delays.deliveries(), host.clock()));

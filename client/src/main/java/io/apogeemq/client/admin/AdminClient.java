@@ -56,8 +56,8 @@ public final class AdminClient implements AutoCloseable {
         this.deadLetters = new DeadLetters(calls, topics);
         this.flowControl = new FlowControl(calls, cluster, topics, groups);
         this.backlog = new Backlog(calls, cluster, topics, groups);
-        this.copyJobs = new CopyJobs(calls, cluster, topics, groups);
-        this.growth = new Growth(calls, cluster, topics, groups);
+        this.copyJobs = new CopyJobs(calls);
+        this.growth = new Growth(calls);
     }
 
     /**

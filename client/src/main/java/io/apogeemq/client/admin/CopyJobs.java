@@ -22,7 +22,7 @@ import java.util.Optional;
 public final class CopyJobs {
     private final AdminCalls calls;
 
-    CopyJobs(AdminCalls calls, Cluster cluster, Topics topics, Groups groups) {
+    CopyJobs(AdminCalls calls) {
         this.calls = calls;
     }
 

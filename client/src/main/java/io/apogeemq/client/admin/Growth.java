@@ -35,7 +35,7 @@ public final class Growth {
     private final Timers timers;
     private final Transactions transactions;
 
-    Growth(AdminCalls calls, Cluster cluster, Topics topics, Groups groups) {
+    Growth(AdminCalls calls) {
         this.calls = calls;
         this.timers = new Timers(calls);
         this.transactions = new Transactions(calls);

@@ -17,10 +17,10 @@ import java.io.PrintStream;
 import io.apogeemq.admin.Subject;
 
 /** Shows the copy jobs of a master and what it keeps for those of others, and ends one that its own command can't reach. */
-final class ListCopyJobs {
+public final class ListCopyJobs {
     private ListCopyJobs() {}
 
-    static Command command() {
+    public static Command command() {
         OptionGroup changes = new OptionGroup();
         changes.addOption(OptionTexts.value("x", "stop", "stop the job of this name"));
         changes.addOption(

@@ -34,7 +34,7 @@ import io.apogeemq.admin.growth.Brokers;
  *
  * <p>Threads: confined to the main thread.
  */
-final class TopicDivert {
+public final class TopicDivert {
     private static final int MAX_QUEUES = 1024;
 
     private final Arguments arguments;
@@ -57,7 +57,7 @@ final class TopicDivert {
         brokers = new Brokers(admin);
     }
 
-    static Command command() {
+    public static Command command() {
         return new Command(
                 Subject.SCALING,
                 "topicDivert",

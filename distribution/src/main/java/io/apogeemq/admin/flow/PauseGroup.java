@@ -22,10 +22,10 @@ import org.apache.commons.cli.Options;
  *
  * <p>Threads: confined to the main thread.
  */
-final class PauseGroup {
+public final class PauseGroup {
     private PauseGroup() {}
 
-    static Command pause() {
+    public static Command pause() {
         return new Command(
                 Subject.SCALING,
                 "pauseGroup",
@@ -40,7 +40,7 @@ final class PauseGroup {
                 PauseGroup::runPause);
     }
 
-    static Command resume() {
+    public static Command resume() {
         return new Command(
                 Subject.SCALING,
                 "resumeGroup",

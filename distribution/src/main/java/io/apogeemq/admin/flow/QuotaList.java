@@ -10,10 +10,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Shows the quotas of all topics and groups. Threads: confined to the main thread. */
-final class QuotaList {
+public final class QuotaList {
     private QuotaList() {}
 
-    static Command command() {
+    public static Command command() {
         return new Command(
                 Subject.SCALING,
                 "quotaList",

@@ -19,10 +19,10 @@ import org.apache.commons.cli.OptionGroup;
 import org.apache.commons.cli.Options;
 
 /** Sets or removes the quota of a topic or a group. Threads: confined to the main thread. */
-final class UpdateQuota {
+public final class UpdateQuota {
     private UpdateQuota() {}
 
-    static Command command() {
+    public static Command command() {
         return new Command(
                 Subject.SCALING,
                 "updateQuota",

@@ -17,10 +17,10 @@ import java.util.Optional;
 import org.apache.commons.cli.Options;
 
 /** Gives a group the offsets of another in a topic. Threads: confined to the main thread. */
-final class CloneGroupOffset {
+public final class CloneGroupOffset {
     private CloneGroupOffset() {}
 
-    static Command command() {
+    public static Command command() {
         return new Command(
                 Subject.GROUPS,
                 "cloneGroupOffset",

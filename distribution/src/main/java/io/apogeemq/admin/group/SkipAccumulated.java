@@ -11,10 +11,10 @@ import java.util.List;
 import org.apache.commons.cli.Options;
 
 /** Moves a group to the end of all queues of a topic. Threads: confined to the main thread. */
-final class SkipAccumulated {
+public final class SkipAccumulated {
     private SkipAccumulated() {}
 
-    static Command command() {
+    public static Command command() {
         return new Command(
                 Subject.GROUPS,
                 "skipAccumulatedMessage",

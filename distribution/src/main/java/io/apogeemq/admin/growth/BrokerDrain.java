@@ -15,12 +15,12 @@ import java.util.TreeMap;
 import org.apache.commons.cli.Options;
 
 /** The command line of a {@link Drain}, and the checks before it begins. */
-final class BrokerDrain {
+public final class BrokerDrain {
     private static final String NAME = "brokerDrain";
 
     private BrokerDrain() {}
 
-    static Command command() {
+    public static Command command() {
         return new Command(
                 Subject.SCALING,
                 NAME,

@@ -16,14 +16,14 @@ import org.apache.commons.cli.OptionGroup;
 import org.apache.commons.cli.Options;
 
 /** The command line of an {@link Expansion}. */
-final class TopicExpand {
+public final class TopicExpand {
     static final String NAME = "topicExpand";
 
     private static final int MAX_QUEUES = 1024;
 
     private TopicExpand() {}
 
-    static Command command() {
+    public static Command command() {
         OptionGroup where = new OptionGroup();
         where.addOption(
                 OptionTexts.value(

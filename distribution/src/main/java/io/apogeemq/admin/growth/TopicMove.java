@@ -16,12 +16,12 @@ import java.util.StringJoiner;
 import org.apache.commons.cli.Options;
 
 /** The command line of a {@link Move}, and the checks before it begins. */
-final class TopicMove {
+public final class TopicMove {
     static final String NAME = "topicMove";
 
     private TopicMove() {}
 
-    static Command command() {
+    public static Command command() {
         return new Command(
                 Subject.SCALING,
                 NAME,

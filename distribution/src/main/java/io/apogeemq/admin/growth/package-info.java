@@ -2,7 +2,7 @@
  * Commands that change where a topic lives while clients use it, and what such long operations
  * share: their options, their plan and their progress.
  *
- * <p>Entry points: {@link io.apogeemq.admin.growth.GrowthCommands}; for other operations {@link
+ * <p>Entry points: the three commands; for other operations {@link
  * io.apogeemq.admin.growth.PlanOptions}, {@link io.apogeemq.admin.growth.Plan} and {@link
  * io.apogeemq.admin.growth.Report}.
  *
