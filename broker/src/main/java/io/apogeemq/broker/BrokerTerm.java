@@ -161,7 +161,8 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             offsets,
                             delays,
                             pulls,
-                            acks, this::nameServers,
+                            acks,
+                            this::nameServers,
                             before.map(it -> it.copyJobs));
             growth =
                     new GrowthFeature(

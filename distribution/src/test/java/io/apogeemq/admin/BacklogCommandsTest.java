@@ -1,9 +1,18 @@
 package io.apogeemq.admin;
 
+import static io.apogeemq.admin.CommandLineRun.assertDone;
+import static io.apogeemq.admin.CommandLineRun.json;
+import static io.apogeemq.admin.CommandLineRun.words;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.apogeemq.client.admin.AdminClient;
-import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
+import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.e2e.Dispatch;
 import io.apogeemq.remoting.json.JsonObject;
@@ -18,15 +27,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import static io.apogeemq.admin.CommandLineRun.assertDone;
-import static io.apogeemq.admin.CommandLineRun.json;
-import static io.apogeemq.admin.CommandLineRun.words;
 
 /** Looking at a backlog and moving groups, in a cluster of two masters. */
 class BacklogCommandsTest {

@@ -1,36 +1,34 @@
 package io.apogeemq.admin;
 
-import io.apogeemq.common.group.MessageModel;
-
-import io.apogeemq.client.admin.AdminClient;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import io.apogeemq.client.admin.BrokerNode;
-import java.util.Collections;
-import io.apogeemq.client.consumer.ConsumeResult;
-import io.apogeemq.e2e.Dispatch;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import io.apogeemq.e2e.OurClients;
-import java.nio.file.Path;
-import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.server.StandaloneServer;
-import io.apogeemq.common.group.SubscriptionGroupConfig;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import io.apogeemq.remoting.protocol.topic.TopicOffset;
-import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
-
 import static io.apogeemq.admin.CommandLineRun.assertDone;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.client.consumer.ConsumeResult;
+import io.apogeemq.common.group.MessageModel;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.Dispatch;
+import io.apogeemq.e2e.OurClients;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.copyjob.DivertOrder;
+import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicOffset;
+import io.apogeemq.server.StandaloneServer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** {@code topicDivert} and {@code copyJobs}, with a topic on two brokers. */
 class DivertCommandTest {

@@ -1,34 +1,33 @@
 package io.apogeemq.broker.copyjob;
 
-import io.apogeemq.broker.send.AckPolicy;
-import java.util.concurrent.atomic.AtomicInteger;
-import io.apogeemq.broker.config.BrokerConfigKeys;
-import io.apogeemq.broker.copyrun.CopyEngine;
-import io.apogeemq.broker.redrive.DeadLetterSelection;
-import io.apogeemq.broker.delay.DelayFeature;
-import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.group.GroupFeature;
-import io.apogeemq.broker.copyrun.JobTable;
-import java.util.List;
-import io.apogeemq.broker.config.LiveConfig;
-import io.apogeemq.store.MessageStore;
-import io.apogeemq.broker.offset.OffsetFeature;
-import java.util.Optional;
-import io.apogeemq.broker.pull.PullFeature;
-import io.apogeemq.broker.redrive.RedriveFeature;
-import io.apogeemq.broker.redrive.RedriveTargets;
-import io.apogeemq.broker.copyrun.SourceQueues;
-import io.apogeemq.broker.state.StateFeature;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import io.apogeemq.broker.topic.TopicFeature;
-
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.remoting.code.RequestCode.COPY_JOB;
 import static io.apogeemq.remoting.code.RequestCode.DIVERT_BACKLOG;
 import static io.apogeemq.remoting.code.RequestCode.HOLD_FOR_COPY;
 import static io.apogeemq.remoting.code.RequestCode.READ_FOR_COPY;
+
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.copyrun.CopyEngine;
+import io.apogeemq.broker.copyrun.JobTable;
+import io.apogeemq.broker.copyrun.SourceQueues;
+import io.apogeemq.broker.delay.DelayFeature;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.offset.OffsetFeature;
+import io.apogeemq.broker.pull.PullFeature;
+import io.apogeemq.broker.redrive.DeadLetterSelection;
+import io.apogeemq.broker.redrive.RedriveFeature;
+import io.apogeemq.broker.redrive.RedriveTargets;
+import io.apogeemq.broker.send.AckPolicy;
+import io.apogeemq.broker.state.StateFeature;
+import io.apogeemq.broker.topic.TopicFeature;
+import io.apogeemq.store.MessageStore;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /** Copies ranges of queues: to redrive dead letters, divert a backlog or move a topic. */
 public final class CopyJobFeature {
@@ -45,7 +44,7 @@ public final class CopyJobFeature {
             DelayFeature delays,
             PullFeature pulls,
             Supplier<AckPolicy> acks,
- Supplier<List<String>> nameServers,
+            Supplier<List<String>> nameServers,
             Optional<CopyJobFeature> before) {
         if (before.isPresent()) {
             jobs = before.get().jobs;
@@ -102,7 +101,8 @@ public final class CopyJobFeature {
             StateFeature state,
             TopicFeature topics,
             DelayFeature delays,
-            RedriveTargets targets, Supplier<List<String>> nameServers) {
+            RedriveTargets targets,
+            Supplier<List<String>> nameServers) {
         LiveConfig live = host.live();
         var maxBodyBytes = new AtomicInteger(maxBodyBytes(live));
         live.onChange(() -> maxBodyBytes.set(maxBodyBytes(live)));

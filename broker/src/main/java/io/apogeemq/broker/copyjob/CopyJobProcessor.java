@@ -1,24 +1,24 @@
 package io.apogeemq.broker.copyjob;
 
-import io.apogeemq.broker.state.Confirmations;
-import io.apogeemq.broker.copyrun.CopyEngine;
-import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
-import io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader;
-import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
-import io.apogeemq.broker.copyrun.Job;
-import io.apogeemq.broker.copyrun.JobSpec;
-import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.remoting.server.RequestProcessor;
-import io.apogeemq.remoting.code.ResponseCode;
-import java.util.stream.Stream;
-
 import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.FINISH;
 import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.FORGET;
 import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.RELEASE;
 import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.START;
 import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.STATUS;
 import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.STOP;
+
+import io.apogeemq.broker.copyrun.CopyEngine;
+import io.apogeemq.broker.copyrun.Job;
+import io.apogeemq.broker.copyrun.JobSpec;
+import io.apogeemq.broker.state.Confirmations;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
+import io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader;
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestProcessor;
+import java.util.stream.Stream;
 
 /**
  * COPY_JOB (30060): starts, ends and reports copy jobs. Redrives have a request of their own, and are not listed.

@@ -1,19 +1,19 @@
 package io.apogeemq.broker.copyjob;
 
-import io.apogeemq.store.append.AppendRequest;
+import io.apogeemq.broker.redrive.Redrives;
+import io.apogeemq.broker.topic.SystemTopics;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.copyjob.CopyHold;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
+import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.store.append.AppendRequest;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import io.apogeemq.broker.redrive.Redrives;
-import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import java.util.Set;
-import io.apogeemq.broker.topic.SystemTopics;
-import io.apogeemq.common.topic.TopicName;
+import java.util.regex.Pattern;
 
 /** Checks the requests of copy jobs; each check throws {@link RequestRefused}. Threads: safe for any thread. */
 final class CopyRules {

@@ -1,44 +1,44 @@
 package io.apogeemq.broker.copyjob;
 
-import java.util.ArrayList;
-import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
-import io.apogeemq.broker.state.Confirmations;
-import io.apogeemq.broker.offset.ConsumerOffsets;
+import static io.apogeemq.broker.copyjob.CopyRules.invalid;
+
 import io.apogeemq.broker.copyrun.CopyEngine;
+import io.apogeemq.broker.copyrun.Job;
+import io.apogeemq.broker.copyrun.JobProgress;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.offset.GroupReset;
+import io.apogeemq.broker.offset.OffsetFeature;
+import io.apogeemq.broker.state.Confirmations;
+import io.apogeemq.broker.state.StateEntry;
+import io.apogeemq.broker.state.StateFeature;
+import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
 import io.apogeemq.remoting.protocol.copyjob.DivertOrder;
-import io.apogeemq.store.read.EntryFilter;
-import io.apogeemq.broker.group.GroupFeature;
-import io.apogeemq.common.group.GroupName;
-import io.apogeemq.broker.offset.GroupReset;
-import java.io.IOException;
-import io.apogeemq.broker.copyrun.Job;
-import io.apogeemq.broker.copyrun.JobProgress;
-import java.util.List;
-import java.util.Map;
-import io.apogeemq.store.MessageStore;
-import io.apogeemq.broker.offset.OffsetFeature;
-import java.util.Optional;
-import io.apogeemq.store.read.ReadRequest;
-import io.apogeemq.store.read.ReadResult;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.broker.state.StateEntry;
-import io.apogeemq.broker.state.StateFeature;
+import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreState;
-import io.apogeemq.common.group.SubscriptionGroupConfig;
-import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.store.read.EntryFilter;
+import io.apogeemq.store.read.ReadRequest;
+import io.apogeemq.store.read.ReadResult;
+import java.io.IOException;
 import java.io.UncheckedIOException;
-
-import static io.apogeemq.broker.copyjob.CopyRules.invalid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /**
  * DIVERT_BACKLOG (30063): one record of the journal starts a job for what a group has not consumed, and moves the group behind

@@ -1,19 +1,19 @@
 package io.apogeemq.broker.copyjob;
 
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Consumer;
-import io.apogeemq.remoting.protocol.copyjob.CopyHold;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import java.util.List;
-import java.util.Map;
-import io.apogeemq.store.MessageReads;
-import java.util.Optional;
 import io.apogeemq.broker.copyrun.SourceQueues;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateTable;
-import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.broker.topic.TopicDependent;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.protocol.copyjob.CopyHold;
+import io.apogeemq.store.MessageReads;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 
 /**
  * What this broker keeps for copy jobs that run on other brokers. A hold ends when it is released, or with its topic.

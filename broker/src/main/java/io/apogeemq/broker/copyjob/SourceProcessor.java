@@ -1,22 +1,22 @@
 package io.apogeemq.broker.copyjob;
 
-import java.util.concurrent.CompletableFuture;
-import io.apogeemq.broker.state.Confirmations;
-import io.apogeemq.remoting.protocol.copyjob.CopyHold;
-import io.apogeemq.remoting.protocol.copyjob.CopyRange;
-import java.util.List;
-import io.apogeemq.store.MessageStore;
-import java.util.Optional;
-import io.apogeemq.remoting.protocol.copyjob.QueueBounds;
-import io.apogeemq.remoting.protocol.copyjob.ReadForCopyRequestHeader;
-import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.broker.copyrun.SourceBatch;
 import io.apogeemq.broker.copyrun.SourceQueues;
+import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.copyjob.CopyHold;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
+import io.apogeemq.remoting.protocol.copyjob.QueueBounds;
+import io.apogeemq.remoting.protocol.copyjob.ReadForCopyRequestHeader;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.store.MessageStore;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * READ_FOR_COPY (30061) and HOLD_FOR_COPY (30062): this broker as the source of a job that runs on another one.

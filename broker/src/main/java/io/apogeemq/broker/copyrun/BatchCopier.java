@@ -1,14 +1,14 @@
 package io.apogeemq.broker.copyrun;
 
-import io.apogeemq.store.append.AppendReceipt;
-import java.nio.ByteBuffer;
 import io.apogeemq.broker.copy.MessageCopier;
-import io.apogeemq.store.MessageStore;
-import java.util.Optional;
-import io.apogeemq.common.message.RecordLayout;
-import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.common.message.RecordLayout;
+import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreState;
+import io.apogeemq.store.append.AppendReceipt;
+import io.apogeemq.store.commitlog.RecordScanner;
+import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /**
  * Verifies the records that a job has read, and appends their copies. It stops at a message that can't be copied; a redrive

@@ -1,34 +1,33 @@
 package io.apogeemq.broker.copyrun;
 
-import java.util.ArrayList;
-import java.util.BitSet;
-import io.apogeemq.remoting.client.Caller;
-import io.apogeemq.common.concurrent.Clock;
-import java.util.Comparator;
+import io.apogeemq.broker.copy.MessageCopier;
+import io.apogeemq.broker.copyrun.JobSpec.Wish;
 import io.apogeemq.broker.state.Confirmations;
+import io.apogeemq.broker.state.StateEntry;
+import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Loops;
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
-import java.util.function.Function;
-import java.util.function.IntSupplier;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.apogeemq.common.concurrent.Loops;
-import io.apogeemq.broker.copy.MessageCopier;
-import io.apogeemq.store.MessageStore;
-import java.util.Optional;
+import io.apogeemq.remoting.protocol.copyjob.CopyStatus.State;
 import io.apogeemq.remoting.protocol.copyjob.QueueProgress;
 import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
 import io.apogeemq.remoting.protocol.redrive.RedriveStatus;
 import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.broker.state.StateEntry;
-import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.store.MessageStore;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import io.apogeemq.broker.topic.TopicConfigs;
-
-import io.apogeemq.broker.copyrun.JobSpec.Wish;
-import io.apogeemq.remoting.protocol.copyjob.CopyStatus.State;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The copy jobs of a master: starts, changes and lists them. Every change is a record of the journal, which the caller confirms;

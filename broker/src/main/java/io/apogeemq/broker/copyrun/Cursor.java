@@ -1,7 +1,7 @@
 package io.apogeemq.broker.copyrun;
 
-import java.util.BitSet;
 import io.apogeemq.remoting.protocol.copyjob.QueueProgress;
+import java.util.BitSet;
 
 /**
  * The position of a running job in one source queue. It steps over messages that an earlier process has copied. These need not

@@ -1,9 +1,9 @@
 package io.apogeemq.broker.copyrun;
 
-import java.util.List;
-import io.apogeemq.store.dispatch.LogReplay;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.commitlog.RecordScanner;
+import io.apogeemq.store.dispatch.LogReplay;
+import java.util.List;
 
 /**
  * Searches the log for the copies that a job made after its progress was last recorded, and tells its cursors.

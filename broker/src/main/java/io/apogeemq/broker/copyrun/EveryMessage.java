@@ -1,12 +1,12 @@
 package io.apogeemq.broker.copyrun;
 
 import io.apogeemq.broker.copy.Copy;
-import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
-import java.util.function.IntSupplier;
 import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.message.SysFlag;
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import java.util.function.IntSupplier;
 
 /** Copies all messages unchanged: to the queue with the id of their own, or round all queues of the target. */
 final class EveryMessage implements Selection {

@@ -1,15 +1,14 @@
 package io.apogeemq.broker.copyrun;
 
-import java.util.ArrayList;
-import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
-import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
-import java.util.List;
-import io.apogeemq.remoting.protocol.copyjob.QueueProgress;
-
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.copyjob.CopyStatus.State;
+import io.apogeemq.remoting.protocol.copyjob.QueueProgress;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * How far a job is. While it runs, only the job changes it.

@@ -1,25 +1,24 @@
 package io.apogeemq.broker.copyrun;
 
-import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.function.Consumer;
+import io.apogeemq.broker.copyrun.JobSpec.Wish;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
-import java.time.Duration;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.apogeemq.store.MessageStore;
-import java.util.Optional;
+import io.apogeemq.remoting.protocol.copyjob.CopyStatus.State;
 import io.apogeemq.remoting.protocol.copyjob.QueueBounds;
 import io.apogeemq.remoting.protocol.copyjob.QueueProgress;
 import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
-
+import io.apogeemq.store.MessageStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
-import io.apogeemq.broker.copyrun.JobSpec.Wish;
-import io.apogeemq.remoting.protocol.copyjob.CopyStatus.State;
 
 /**
  * A job while it runs on this master, in short turns that never wait for the network or a flush.

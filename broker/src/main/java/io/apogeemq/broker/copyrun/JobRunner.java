@@ -1,19 +1,18 @@
 package io.apogeemq.broker.copyrun;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.ConcurrentSkipListMap;
+import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.protocol.copyjob.CopyStatus.State;
+import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.apogeemq.common.concurrent.Loop;
-import io.apogeemq.common.concurrent.Loops;
-import java.util.Map;
-import java.util.Optional;
-import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
-
-import io.apogeemq.remoting.protocol.copyjob.CopyStatus.State;
 
 /**
  * Gives turns to all jobs that have work according to the table.

@@ -1,12 +1,12 @@
 package io.apogeemq.broker.copyrun;
 
-import java.util.Arrays;
-import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
-import java.util.Optional;
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.redrive.RedriveStatus;
+import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * What administrators want of a job. Only they change it.

@@ -1,21 +1,21 @@
 package io.apogeemq.broker.copyrun;
 
-import java.util.Collection;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Consumer;
-import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.broker.state.StateEntry;
+import io.apogeemq.broker.state.StateTable;
+import io.apogeemq.broker.topic.TopicDependent;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.store.MessageReads;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import io.apogeemq.store.MessageReads;
 import java.util.Optional;
-import io.apogeemq.broker.state.StateEntry;
-import io.apogeemq.broker.state.StateTable;
-import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.broker.topic.TopicDependent;
-import io.apogeemq.remoting.json.WireJson;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 
 /**
  * The recorded copy jobs of a broker, by name. Each has two keys in the journal, so that an administrator and the running job

@@ -1,13 +1,13 @@
 package io.apogeemq.broker.copyrun;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import io.apogeemq.broker.state.Confirmations;
+import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.remoting.server.RequestRefused;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.broker.state.StateJournal;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * Makes the progress of a job safe, in the background: waits until the copies that it counts are flushed and confirmed, appends

@@ -1,23 +1,23 @@
 package io.apogeemq.broker.copyrun;
 
-import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.client.Caller;
-import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
-import java.util.concurrent.CompletableFuture;
+import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.copyjob.CopyHold;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
-import java.time.Duration;
-import java.util.function.Function;
-import java.util.List;
 import io.apogeemq.remoting.protocol.copyjob.QueueBounds;
 import io.apogeemq.remoting.protocol.copyjob.ReadForCopyRequestHeader;
 import io.apogeemq.remoting.protocol.copyjob.ReadForCopyResponseHeader;
-import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
+import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**

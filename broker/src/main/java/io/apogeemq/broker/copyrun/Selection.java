@@ -1,9 +1,9 @@
 package io.apogeemq.broker.copyrun;
 
 import io.apogeemq.broker.copy.Copy;
-import java.util.OptionalLong;
-import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.store.commitlog.RecordScanner;
+import java.util.OptionalLong;
 
 /** Decides which messages a job copies, and what the copies look like. Threads: confined to {@code copy}. */
 public interface Selection {

@@ -1,9 +1,9 @@
 package io.apogeemq.broker.copyrun;
 
-import java.util.concurrent.CompletableFuture;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
-import java.util.List;
 import io.apogeemq.remoting.protocol.copyjob.QueueBounds;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The queues that a job reads, in this store or on another broker.

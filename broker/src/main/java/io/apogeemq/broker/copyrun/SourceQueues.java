@@ -1,20 +1,20 @@
 package io.apogeemq.broker.copyrun;
 
-import java.nio.ByteBuffer;
-import java.util.concurrent.CompletableFuture;
+import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
-import io.apogeemq.store.read.EntryFilter;
-import java.util.List;
-import io.apogeemq.store.file.MappedSlice;
-import io.apogeemq.store.MessageReads;
-import io.apogeemq.store.MessageStore;
 import io.apogeemq.remoting.protocol.copyjob.QueueBounds;
 import io.apogeemq.remoting.protocol.copyjob.ReadForCopyResponseHeader;
+import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.store.MessageReads;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.file.MappedSlice;
+import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
-import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.broker.topic.TopicConfigs;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Reads this broker's queues for copy jobs, its own and those of other brokers. Permissions don't matter: a topic that moves

@@ -14,7 +14,6 @@ import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
-import io.apogeemq.broker.transaction.TransactionFeature;
 import java.util.Optional;
 
 /** Records the steps by which topics and brokers grow and shrink. */

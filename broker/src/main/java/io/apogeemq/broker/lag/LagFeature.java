@@ -11,7 +11,6 @@ import io.apogeemq.broker.delay.WaitingRetries;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
-import io.apogeemq.broker.pull.PullFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import java.time.Duration;

@@ -1,22 +1,22 @@
 package io.apogeemq.broker.redrive;
 
 import io.apogeemq.broker.copy.Copy;
-import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
-import java.util.function.Function;
+import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.copyrun.Selection;
 import io.apogeemq.common.group.GroupName;
-import java.util.List;
-import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
+import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.commitlog.RecordScanner;
+import io.apogeemq.store.file.MappedSlice;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import io.apogeemq.common.message.PropertyKeys;
-import io.apogeemq.store.commitlog.RecordScanner;
-import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
-import io.apogeemq.broker.copyrun.Selection;
-import io.apogeemq.broker.copy.SourceRecord;
-import java.nio.charset.StandardCharsets;
-import io.apogeemq.common.topic.TopicName;
+import java.util.function.Function;
 
 /** What a redrive copies: the dead letters that its filter selects, as if they had never failed. */
 public final class DeadLetterSelection implements Selection {

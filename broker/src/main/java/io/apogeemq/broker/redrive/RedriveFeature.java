@@ -1,15 +1,15 @@
 package io.apogeemq.broker.redrive;
 
-import io.apogeemq.broker.send.AckPolicy;
-import io.apogeemq.broker.copyrun.CopyEngine;
-import java.time.Duration;
-import io.apogeemq.broker.feature.FeatureHost;
-import java.util.Optional;
-import java.util.function.Supplier;
-
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.remoting.code.RequestCode.REDRIVE_DEAD_LETTERS;
+
+import io.apogeemq.broker.copyrun.CopyEngine;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.send.AckPolicy;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Sends dead letters again. */
 public final class RedriveFeature {

@@ -1,25 +1,25 @@
 package io.apogeemq.broker.redrive;
 
-import java.util.concurrent.ConcurrentSkipListMap;
 import io.apogeemq.broker.copyrun.CopyEngine;
-import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
-import io.apogeemq.remoting.protocol.copyjob.CopyRange;
-import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
-import io.apogeemq.common.group.GroupName;
-import io.apogeemq.store.append.HostAddress;
 import io.apogeemq.broker.copyrun.Job;
 import io.apogeemq.broker.copyrun.JobProgress;
 import io.apogeemq.broker.copyrun.JobSpec;
-import java.util.List;
-import java.util.Map;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
+import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
 import io.apogeemq.remoting.protocol.copyjob.QueueProgress;
 import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
 import io.apogeemq.remoting.protocol.redrive.RedriveStatus;
 import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.append.HostAddress;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * Redrives as copy jobs: at most one runs for each group. Those that an earlier release has recorded are listed too, and

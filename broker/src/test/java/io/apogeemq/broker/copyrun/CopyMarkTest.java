@@ -1,15 +1,15 @@
 package io.apogeemq.broker.copyrun;
 
-import io.apogeemq.store.commitlog.BatchPlace;
-import java.nio.ByteBuffer;
-import io.apogeemq.common.message.RecordLayout;
-import io.apogeemq.store.append.SourceOffset;
-import java.util.SplittableRandom;
-import org.junit.jupiter.api.Test;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.common.message.RecordLayout;
+import io.apogeemq.store.append.SourceOffset;
+import io.apogeemq.store.commitlog.BatchPlace;
+import java.nio.ByteBuffer;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 
 class CopyMarkTest {
     private static final long SEED = 15;

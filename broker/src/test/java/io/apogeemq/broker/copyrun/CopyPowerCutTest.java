@@ -1,41 +1,40 @@
 package io.apogeemq.broker.copyrun;
 
-import io.apogeemq.store.append.AppendOutcome;
-import io.apogeemq.store.append.AppendRequest;
-import java.util.ArrayList;
-import io.apogeemq.store.dispatch.ArrivalListener;
-import java.util.function.BooleanSupplier;
-import java.nio.ByteBuffer;
-import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
-import io.apogeemq.remoting.protocol.copyjob.CopyRange;
-import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
-import java.time.Duration;
-import org.junit.jupiter.params.provider.EnumSource;
-import io.apogeemq.store.flush.FlushConfig;
-import io.apogeemq.store.flush.FlushConfig.FlushMode;
-import io.apogeemq.store.append.HostAddress;
-import java.io.IOException;
-import io.apogeemq.store.index.IndexConfig;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.stream.LongStream;
-import io.apogeemq.common.concurrent.ManualClock;
-import io.apogeemq.store.MessageStore;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import io.apogeemq.store.crash.SimulatedDisk;
-import io.apogeemq.broker.copy.SourceRecord;
-import java.util.SplittableRandom;
-import io.apogeemq.store.StoreConfig;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import io.apogeemq.common.topic.TopicConfig;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.common.concurrent.ManualClock;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
+import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.StoreConfig;
+import io.apogeemq.store.append.AppendOutcome;
+import io.apogeemq.store.append.AppendRequest;
+import io.apogeemq.store.append.HostAddress;
 import io.apogeemq.store.crash.ManualLoops;
+import io.apogeemq.store.crash.SimulatedDisk;
+import io.apogeemq.store.dispatch.ArrivalListener;
+import io.apogeemq.store.flush.FlushConfig;
+import io.apogeemq.store.flush.FlushConfig.FlushMode;
+import io.apogeemq.store.index.IndexConfig;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Two jobs over the same queues during power cuts, on a simulated disk. In the end each has copied every message once. */
 class CopyPowerCutTest {

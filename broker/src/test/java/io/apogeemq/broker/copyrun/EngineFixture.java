@@ -2,22 +2,22 @@ package io.apogeemq.broker.copyrun;
 
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerFixture;
-import io.apogeemq.common.concurrent.Clock;
-import java.util.concurrent.CompletableFuture;
-import io.apogeemq.broker.state.Confirmations;
-import io.apogeemq.broker.redrive.DeadLetterSelection;
-import io.apogeemq.store.append.HostAddress;
-import io.apogeemq.broker.state.JournalFixture;
-import java.util.List;
-import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.broker.copy.MessageCopier;
-import io.apogeemq.store.MessageStore;
-import java.util.Optional;
-import java.nio.file.Path;
+import io.apogeemq.broker.redrive.DeadLetterSelection;
 import io.apogeemq.broker.redrive.RedriveTargets;
+import io.apogeemq.broker.state.Confirmations;
+import io.apogeemq.broker.state.JournalFixture;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.topic.SystemTopics;
 import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Loops;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.append.HostAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** The copy jobs of a master without a network, over a store whose loops and clock the test drives. */
 public final class EngineFixture {

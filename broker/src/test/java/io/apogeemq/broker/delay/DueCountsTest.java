@@ -1,10 +1,11 @@
 package io.apogeemq.broker.delay;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Compares the counts with a list of all messages. */
 class DueCountsTest {

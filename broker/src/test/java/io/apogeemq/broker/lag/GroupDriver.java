@@ -1,7 +1,9 @@
 package io.apogeemq.broker.lag;
 
-import io.apogeemq.broker.BrokerFixture.Answer;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.MessageModel;
@@ -23,7 +25,6 @@ import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
 import java.util.List;
 import java.util.Set;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Plays the consumers and the administrator of one group, over the connection of a fixture. */
 public record GroupDriver(BrokerFixture broker, String group) {

@@ -1,5 +1,10 @@
 package io.apogeemq.broker.lag;
 
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.remoting.code.RequestCode;
@@ -24,10 +29,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The lag that a running broker reports, whatever has happened to the group or its topic. */
 class LagTest {

@@ -1,10 +1,11 @@
 package io.apogeemq.broker.lag;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.apogeemq.remoting.protocol.lag.Lag;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The time to catch up, from given offsets at given times. */
 class PaceTest {

@@ -1,11 +1,12 @@
 package io.apogeemq.broker.lag;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.apogeemq.store.retention.RetentionConfig;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Forecasts with the default retention: 72 hours, at 4 in the morning, 75 and 85 per cent. */
 class RetentionForecastTest {

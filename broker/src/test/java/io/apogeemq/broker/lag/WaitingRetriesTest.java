@@ -1,5 +1,8 @@
 package io.apogeemq.broker.lag;
 
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.common.group.GroupRetryPolicy;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -16,8 +19,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Retries count for their group from the failure until they are in its retry topic. */
 class WaitingRetriesTest {

@@ -1,7 +1,10 @@
 package io.apogeemq.broker.offset;
 
-import io.apogeemq.broker.BrokerFixture.Answer;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.lag.GroupDriver;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.remoting.code.RequestCode;
@@ -20,8 +23,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Resets, clones and their previews on a running broker. */
 class ResetPlanTest {

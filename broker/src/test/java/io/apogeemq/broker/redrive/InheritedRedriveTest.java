@@ -1,34 +1,34 @@
 package io.apogeemq.broker.redrive;
 
-import io.apogeemq.store.append.AppendReceipt;
-import io.apogeemq.store.append.AppendRequest;
-import io.apogeemq.store.dispatch.ArrivalListener;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.apogeemq.broker.BrokerFixture;
-import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.broker.copy.Copy;
-import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
-import java.time.Duration;
-import io.apogeemq.store.append.HostAddress;
-import java.util.stream.IntStream;
-import java.util.List;
-import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.broker.copy.MessageCopier;
-import io.apogeemq.store.MessageStore;
-import java.nio.file.Path;
+import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import io.apogeemq.remoting.protocol.redrive.RedriveList;
 import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
 import io.apogeemq.remoting.protocol.redrive.RedriveRequestHeader;
 import io.apogeemq.remoting.protocol.redrive.RedriveStatus;
-import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreConfig;
-import org.junit.jupiter.api.io.TempDir;
+import io.apogeemq.store.append.AppendReceipt;
+import io.apogeemq.store.append.AppendRequest;
+import io.apogeemq.store.append.HostAddress;
+import io.apogeemq.store.dispatch.ArrivalListener;
+import io.apogeemq.store.file.MappedSlice;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A store in which a release without copy jobs has left one redrive complete and another under way. */
 class InheritedRedriveTest {

@@ -3,8 +3,8 @@ package io.apogeemq.broker.redrive;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.broker.copyrun.EngineFixture;
 import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.copyrun.EngineFixture;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;

@@ -1,15 +1,14 @@
 package io.apogeemq.client.admin;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.protocol.copyjob.CopyHold;
-import io.apogeemq.remoting.protocol.copyjob.DivertOrder;
-
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.copyjob.CopyHold;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
+import io.apogeemq.remoting.protocol.copyjob.DivertOrder;
 import java.util.List;
 import java.util.Optional;
 

@@ -27,8 +27,8 @@ import io.apogeemq.remoting.protocol.group.GetSubscriptionGroupConfigRequestHead
 import io.apogeemq.remoting.protocol.group.ProducerConnection;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
-import java.util.LinkedHashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

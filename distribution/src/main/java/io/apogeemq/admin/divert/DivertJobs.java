@@ -1,17 +1,16 @@
 package io.apogeemq.admin.divert;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
-import io.apogeemq.remoting.json.JsonOut;
-import java.util.List;
-import java.util.Optional;
 import io.apogeemq.admin.growth.Remaining;
-import java.util.SortedMap;
-import java.util.stream.Stream;
-
+import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
 import io.apogeemq.remoting.protocol.copyjob.CopyStatus.State;
 import io.apogeemq.remoting.protocol.copyjob.QueueProgress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The jobs of one divert at one moment, and how to tell an operator of them.

@@ -3,18 +3,18 @@ package io.apogeemq.admin.divert;
 import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.client.admin.CopyJobs;
 import io.apogeemq.remoting.protocol.copyjob.CopyHold;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
-import io.apogeemq.client.admin.CopyJobs;
 import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
-import io.apogeemq.admin.Invocation;
+import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
 import org.apache.commons.cli.OptionGroup;
-import io.apogeemq.admin.OptionTexts;
 import org.apache.commons.cli.Options;
-import java.io.PrintStream;
-import io.apogeemq.admin.Subject;
 
 /** Shows the copy jobs of a master and what it keeps for those of others, and ends one that its own command can't reach. */
 public final class ListCopyJobs {

@@ -1,32 +1,31 @@
 package io.apogeemq.admin.divert;
 
-import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.admin.Arguments;
-import java.util.concurrent.atomic.AtomicReference;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
-import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
-import io.apogeemq.remoting.protocol.copyjob.DivertOrder;
-import java.util.function.Function;
 import io.apogeemq.admin.Invocation;
-import java.util.List;
-import java.util.Map;
 import io.apogeemq.admin.OptionTexts;
-import java.util.Optional;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.growth.Brokers;
 import io.apogeemq.admin.growth.Plan;
 import io.apogeemq.admin.growth.PlanOptions;
-import io.apogeemq.remoting.protocol.route.QueueData;
-import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.admin.growth.Report;
-import java.util.SortedMap;
-import java.util.stream.Stream;
-import io.apogeemq.admin.Subject;
+import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
+import io.apogeemq.remoting.protocol.copyjob.DivertOrder;
+import io.apogeemq.remoting.protocol.route.QueueData;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import io.apogeemq.admin.UsageProblem;
-
-import io.apogeemq.admin.growth.Brokers;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Copies the backlog of a group to a new topic with more queues, and lets the group go on with fresh messages. The job on each

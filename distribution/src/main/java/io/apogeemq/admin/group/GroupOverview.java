@@ -10,11 +10,11 @@ import io.apogeemq.remoting.protocol.group.ConsumerConnection;
 import io.apogeemq.remoting.protocol.lag.Lag;
 import io.apogeemq.remoting.protocol.lag.LagReport;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
-import java.util.OptionalLong;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The lag of all groups. */
 record GroupOverview(List<Row> rows) implements JsonBody {

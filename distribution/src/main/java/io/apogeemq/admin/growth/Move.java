@@ -1,6 +1,7 @@
 package io.apogeemq.admin.growth;
 
 import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.client.error.ClientException;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.common.topic.QueuePermission;
@@ -8,9 +9,6 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
-import io.apogeemq.client.error.ClientException;
-import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import io.apogeemq.remoting.protocol.copyjob.QueueProgress;
 import io.apogeemq.remoting.protocol.growth.GroupOffsets;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan;
@@ -22,7 +20,9 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 

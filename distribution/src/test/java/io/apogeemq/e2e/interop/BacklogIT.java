@@ -1,19 +1,20 @@
 package io.apogeemq.e2e.interop;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.apogeemq.admin.CommandLineRun;
-import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.ApacheTools;
+import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OurServers;
 import io.apogeemq.e2e.Servers;
 import io.apogeemq.remoting.json.JsonObject;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 import org.awaitility.Awaitility;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import org.junit.jupiter.api.Test;
 
 /** The commands for backlog, from Apache's mqadmin to our broker and from ours to Apache's. */
 class BacklogIT {

@@ -19,7 +19,6 @@ import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
 import io.apogeemq.remoting.protocol.copyjob.DivertOrder;
 import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import java.nio.ByteBuffer;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

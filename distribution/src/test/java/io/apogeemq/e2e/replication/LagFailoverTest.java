@@ -1,5 +1,8 @@
 package io.apogeemq.e2e.replication;
 
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.consumer.ConsumeResult;
@@ -18,8 +21,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Lag and cloned offsets across a failover, in queues whose offsets pass 2^31. */
 class LagFailoverTest {

@@ -1,27 +1,27 @@
 package io.apogeemq.e2e.scale;
 
-import org.junit.jupiter.api.AfterAll;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeAll;
-import org.awaitility.core.ConditionFactory;
-import io.apogeemq.client.admin.CopyJobs;
-import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
-import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
-import java.time.Duration;
-import io.apogeemq.e2e.Install;
-import java.util.List;
-import java.util.Map;
-import io.apogeemq.common.topic.MessageQueue;
-import java.util.Objects;
-import java.nio.file.Path;
-import io.apogeemq.e2e.ServerProcess;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import io.apogeemq.client.admin.TopicReader;
-
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.client.admin.CopyJobs;
+import io.apogeemq.client.admin.TopicReader;
+import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.ServerProcess;
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 
 /** Copy jobs between broker processes: through kill -9, and a small version of {@code measure-copy}. */
 class CopyIT {

@@ -1,32 +1,32 @@
 package io.apogeemq.e2e.scale;
 
-import java.util.concurrent.atomic.AtomicIntegerArray;
-import io.apogeemq.client.admin.AdminClient;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
-import java.nio.ByteBuffer;
-import java.util.stream.Collectors;
 import io.apogeemq.admin.CommandLineRun;
-import java.util.concurrent.CompletableFuture;
-import io.apogeemq.common.group.ConsumeFrom;
+import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.consumer.ConsumeResult;
-import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
-import io.apogeemq.remoting.protocol.copyjob.CopyRange;
-import java.util.concurrent.CountDownLatch;
-import java.time.Duration;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongSupplier;
-import java.util.Map;
+import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
-import io.apogeemq.e2e.OurClients;
-import io.apogeemq.client.producer.Producer;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.e2e.OurClients;
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.topic.TopicOffset;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The load of {@code measure-copy}: copies a backlog on its broker and to another one, then diverts it under live traffic and

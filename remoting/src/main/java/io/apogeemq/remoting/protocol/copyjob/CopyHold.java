@@ -3,8 +3,8 @@ package io.apogeemq.remoting.protocol.copyjob;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
-import java.util.List;
 import io.apogeemq.remoting.json.WireJson;
+import java.util.List;
 
 /**
  * Body of HOLD_FOR_COPY (30062): what the source must keep for a job. The answer is {@link QueueBounds}.

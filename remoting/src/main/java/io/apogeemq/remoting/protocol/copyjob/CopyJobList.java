@@ -3,8 +3,8 @@ package io.apogeemq.remoting.protocol.copyjob;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
-import java.util.List;
 import io.apogeemq.remoting.json.WireJson;
+import java.util.List;
 
 /**
  * Body of the reply to COPY_JOB (30060) and DIVERT_BACKLOG (30063).

@@ -1,11 +1,11 @@
 package io.apogeemq.remoting.protocol.copyjob;
 
+import static java.util.Objects.requireNonNull;
+
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
-
-import static java.util.Objects.requireNonNull;
 
 /**
  * Body of DIVERT_BACKLOG (30063): what a group has not consumed of a topic goes to another topic of the same broker. The answer

@@ -2,8 +2,8 @@ package io.apogeemq.remoting.protocol.copyjob;
 
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
-import java.util.List;
 import io.apogeemq.remoting.json.WireJson;
+import java.util.List;
 
 /** Body of the answer to HOLD_FOR_COPY (30062): what the queues have, in the order of the request. */
 public record QueueBounds(List<CopyRange> queues) implements JsonBody {

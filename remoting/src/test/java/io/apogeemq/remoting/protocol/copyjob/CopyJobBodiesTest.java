@@ -1,15 +1,15 @@
 package io.apogeemq.remoting.protocol.copyjob;
 
-import java.util.stream.Collectors;
-import java.util.function.Function;
-import io.apogeemq.remoting.json.JsonBody;
-import java.util.List;
-import io.apogeemq.common.error.MqException;
-import java.util.SplittableRandom;
-import org.junit.jupiter.api.Test;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.remoting.json.JsonBody;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 
 class CopyJobBodiesTest {
     private static final long SEED = 15;

@@ -1,5 +1,8 @@
 package io.apogeemq.remoting.protocol.lag;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.protocol.admin.QueueProgress;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetBody;
@@ -8,8 +11,6 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The arithmetic of lag, and its way over the wire. */
 class LagBodiesTest {
