@@ -77,7 +77,14 @@ public final class CopyJobFeature {
                 new SourceProcessor(
                         new SourceQueues(store, topics.configs()), holds, rules, state, store);
         var processor =
-                engine.map(it -> new CopyJobProcessor(it, holds, rules, state.confirmations()));
+                engine.map(
+                        it ->
+                                new CopyJobProcessor(
+                                        it,
+                                        holds,
+                                        rules,
+                                        new CopySpace(store),
+                                        state.confirmations()));
         var divert =
                 engine.map(
                         it ->

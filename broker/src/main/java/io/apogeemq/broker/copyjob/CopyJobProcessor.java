@@ -1,8 +1,10 @@
 package io.apogeemq.broker.copyjob;
 
+import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.CHECK;
 import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.FINISH;
 import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.FORGET;
 import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.RELEASE;
+import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.SIZE;
 import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.START;
 import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.STATUS;
 import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.STOP;
@@ -12,10 +14,12 @@ import io.apogeemq.broker.copyrun.Job;
 import io.apogeemq.broker.copyrun.JobSpec;
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.protocol.copyjob.CopySizeHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import java.util.stream.Stream;
@@ -29,13 +33,19 @@ final class CopyJobProcessor implements RequestProcessor {
     private final CopyEngine engine;
     private final HoldTable holds;
     private final CopyRules rules;
+    private final CopySpace space;
     private final Confirmations confirmations;
 
     CopyJobProcessor(
-            CopyEngine engine, HoldTable holds, CopyRules rules, Confirmations confirmations) {
+            CopyEngine engine,
+            HoldTable holds,
+            CopyRules rules,
+            CopySpace space,
+            Confirmations confirmations) {
         this.engine = engine;
         this.holds = holds;
         this.rules = rules;
+        this.space = space;
         this.confirmations = confirmations;
     }
 
@@ -48,6 +58,21 @@ final class CopyJobProcessor implements RequestProcessor {
                 reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, list(name)));
                 return;
             }
+            case SIZE -> {
+                long bytes = size(CopyOrder.fromJson(request.bodyBytes()));
+                reply.send(
+                        RemotingCommand.response(
+                                ResponseCode.SUCCESS, null, new CopySizeHeader(bytes)));
+                return;
+            }
+            case CHECK -> {
+                check(
+                        CopyOrder.fromJson(request.bodyBytes()),
+                        CopySizeHeader.read(request.fields()));
+                reply.send(
+                        RemotingCommand.response(ResponseCode.SUCCESS, null, CommandHeader.EMPTY));
+                return;
+            }
             case START -> name = start(CopyOrder.fromJson(request.bodyBytes()));
             case FINISH -> engine.tell(name, JobSpec.Wish.FINISH);
             case STOP -> engine.tell(name, JobSpec.Wish.STOP);
@@ -55,9 +80,21 @@ final class CopyJobProcessor implements RequestProcessor {
             case RELEASE -> release(name);
             default ->
                     throw CopyRules.invalid(
-                            "the action must be start, status, finish, stop, forget or release");
+                            "the action must be size, check, start, status, finish, stop, forget or release");
         }
         Confirmations.answer(confirmations.confirm(), reply, list(name));
+    }
+
+    private long size(CopyOrder order) {
+        rules.checkSource(order.sourceBroker(), order.sourceTopic());
+        CopyRules.checkRanges(order.ranges());
+        return space.estimatedBytes(order);
+    }
+
+    private void check(CopyOrder order, CopySizeHeader size) {
+        rules.check(order);
+        engine.requireRoom(false);
+        space.require(size.bytes(), "choose another broker");
     }
 
     private String start(CopyOrder order) {

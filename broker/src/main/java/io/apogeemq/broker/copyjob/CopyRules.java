@@ -97,7 +97,7 @@ final class CopyRules {
         }
     }
 
-    private static void checkRanges(List<CopyRange> ranges) {
+    static void checkRanges(List<CopyRange> ranges) {
         if (ranges.size() > MAX_RANGES) {
             throw invalid(
                     "a copy job can read at most " + MAX_RANGES + " queues, not " + ranges.size());

@@ -28,11 +28,6 @@ import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreState;
-import io.apogeemq.store.read.EntryFilter;
-import io.apogeemq.store.read.ReadRequest;
-import io.apogeemq.store.read.ReadResult;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,11 +42,10 @@ import java.util.stream.Collectors;
  * <p>Threads: the admin executor.
  */
 final class DivertProcessor implements RequestProcessor {
-    private static final int SAMPLED_MESSAGES = 32;
-
     private final CopyEngine engine;
     private final CopyRules rules;
     private final MessageStore store;
+    private final CopySpace space;
     private final StateFeature state;
     private final TopicConfigs topics;
     private final GroupFeature groups;
@@ -71,6 +65,7 @@ final class DivertProcessor implements RequestProcessor {
         this.engine = engine;
         this.rules = rules;
         this.store = store;
+        this.space = new CopySpace(store);
         this.state = state;
         this.topics = topics;
         this.groups = groups;
@@ -181,47 +176,8 @@ final class DivertProcessor implements RequestProcessor {
                             + group
                             + "' consumes in order, which a divert does not keep: use --force to accept that");
         }
-        requireSpace(planned);
-    }
-
-    private void requireSpace(CopyOrder planned) {
-        long needed =
-                planned.ranges().stream()
-                        .mapToLong(range -> estimatedBytes(planned.sourceTopic(), range))
-                        .sum();
-        long room;
-        try {
-            room = store.retention().bytesToLimit();
-        } catch (IOException e) {
-            throw new UncheckedIOException("the free space of the log's disk can't be read", e);
-        }
-        if (needed > room) {
-            throw invalid(
-                    "the copies need about "
-                            + (needed >> 20)
-                            + " MiB, but after "
-                            + (room >> 20)
-                            + " MiB the broker would delete unexpired messages or refuse new ones:"
-                            + " add space, or use --force if old files are about to expire");
-        }
-    }
-
-    private long estimatedBytes(String topic, CopyRange range) {
-        var sample =
-                new ReadRequest(
-                        topic,
-                        range.queueId(),
-                        range.fromOffset(),
-                        SAMPLED_MESSAGES,
-                        1 << 20,
-                        EntryFilter.ALL);
-        if (store.read(sample) instanceof ReadResult.Found found) {
-            try (found) {
-                return (range.endOffset() - range.fromOffset())
-                        * (found.bytes() / found.messages());
-            }
-        }
-        return 0;
+        space.require(
+                space.estimatedBytes(planned), "use --force if old files are about to expire");
     }
 
     private static CopyStatus unstarted(CopyOrder planned) {

@@ -7,6 +7,7 @@ import io.apogeemq.remoting.protocol.copyjob.CopyHold;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.protocol.copyjob.CopySizeHeader;
 import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
 import io.apogeemq.remoting.protocol.copyjob.DivertOrder;
 import java.util.List;
@@ -23,6 +24,25 @@ public final class CopyJobs {
 
     CopyJobs(AdminCalls calls) {
         this.calls = calls;
+    }
+
+    /** The estimated size of the copies, as far as the source has their originals now. */
+    public long estimatedBytes(String sourceAddress, CopyOrder order) {
+        var header = new CopyJobRequestHeader(CopyJobRequestHeader.SIZE, order.name());
+        var request = RemotingCommand.request(RequestCode.COPY_JOB, header, order.toJson());
+        String what = "the size of topic '" + order.sourceTopic() + "'";
+        return CopySizeHeader.read(calls.ask(what, sourceAddress, request).fields()).bytes();
+    }
+
+    /** Refused unless the broker could start this job, and has room for so many bytes. Changes nothing. */
+    public void check(String masterAddress, CopyOrder order, long bytes) {
+        CommandHeader header =
+                out -> {
+                    new CopyJobRequestHeader(CopyJobRequestHeader.CHECK, order.name()).write(out);
+                    new CopySizeHeader(bytes).write(out);
+                };
+        var request = RemotingCommand.request(RequestCode.COPY_JOB, header, order.toJson());
+        calls.ask("a copy of topic '" + order.sourceTopic() + "'", masterAddress, request);
     }
 
     /**

@@ -15,6 +15,14 @@ import java.util.Optional;
  */
 record Copying(Session session, String target, String name) {
 
+    /** Fails unless the job could start, and the target has room for its copies. */
+    void check(CopyOrder order) {
+        Brokers brokers = session.brokers();
+        long bytes =
+                brokers.ask(order.sourceBroker(), address -> jobs().estimatedBytes(address, order));
+        brokers.tell(target, address -> jobs().check(address, order, bytes));
+    }
+
     /** Also continues a job that has halted. */
     void start(CopyOrder order) {
         session.brokers().tell(target, address -> jobs().start(address, order));

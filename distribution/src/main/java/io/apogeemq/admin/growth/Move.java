@@ -77,6 +77,12 @@ final class Move implements Operation {
         this.copying = new Copying(session, target, "move:" + topic + ":" + plan.id());
     }
 
+    /** Fails unless the target can copy all that the source has now. */
+    void checkCopying() {
+        int queues = brokers.topic(source, topic).ends().size();
+        copying.check(order(wholeQueues(queues), session.options().rate()));
+    }
+
     @Override
     public Plan describe() {
         boolean isAlone = List.of(source, target).containsAll(brokers.namesInRoute(topic));
@@ -267,15 +273,19 @@ final class Move implements Operation {
     }
 
     private void startCopying(int rate) {
-        List<CopyRange> ranges =
-                IntStream.range(0, recorded.numbers(TARGET_BEGINS).size())
-                        .mapToObj(CopyRange::following)
-                        .toList();
-        startCopying(ranges, rate);
+        startCopying(wholeQueues(recorded.numbers(TARGET_BEGINS).size()), rate);
     }
 
     private void startCopying(List<CopyRange> ranges, int rate) {
-        copying.start(new CopyOrder(copying.name(), source, topic, topic, false, ranges, rate));
+        copying.start(order(ranges, rate));
+    }
+
+    private CopyOrder order(List<CopyRange> ranges, int rate) {
+        return new CopyOrder(copying.name(), source, topic, topic, false, ranges, rate);
+    }
+
+    private static List<CopyRange> wholeQueues(int count) {
+        return IntStream.range(0, count).mapToObj(CopyRange::following).toList();
     }
 
     /** Offsets can be translated only if each message has exactly one copy. Delayed ones may still arrive. */

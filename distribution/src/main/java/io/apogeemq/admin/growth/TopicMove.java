@@ -89,7 +89,10 @@ public final class TopicMove {
                     "topic '" + topic + "' has queue.type=BatchCQ, and can't be copied");
         }
         brokers.requireFit(target);
-        return GrowthPlan.of(NAME, topic, System.currentTimeMillis(), List.of(source, target))
-                .withNote(Move.PERM, Integer.toString(config.perm()));
+        GrowthPlan plan =
+                GrowthPlan.of(NAME, topic, System.currentTimeMillis(), List.of(source, target))
+                        .withNote(Move.PERM, Integer.toString(config.perm()));
+        new Move(session, new RecordedPlan(session, plan)).checkCopying();
+        return plan;
     }
 }

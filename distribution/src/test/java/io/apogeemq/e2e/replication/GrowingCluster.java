@@ -73,6 +73,10 @@ final class GrowingCluster implements AutoCloseable {
         }
     }
 
+    FillingDisk disk(String broker) {
+        return servers.disk(broker);
+    }
+
     /** Registers a member that refuses the requests of growth as unknown, as any NameServer does. */
     void registerForeign(String broker, long id) {
         register(broker, id, nameServers(), List.of());

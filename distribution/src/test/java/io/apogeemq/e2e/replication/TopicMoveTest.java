@@ -195,6 +195,27 @@ class TopicMoveTest {
     }
 
     @Test
+    void refusesAMoveForWhichTheTargetWouldDeleteUnexpiredMessages() {
+        cluster.send("Orders", 20);
+
+        cluster.disk("b").fillTo(86);
+        cluster.assertRefused(MOVE, "add space");
+        assertEquals(List.of(), cluster.plans("a"));
+
+        cluster.disk("b").fillTo(84);
+        cluster.run(MOVE + " --dryRun");
+    }
+
+    @Test
+    void refusesAMoveThatNoCopyJobCanMake() {
+        cluster.createTopic("a", "Wide", 1025);
+
+        cluster.assertRefused("topicMove -t Wide --to b", "at most 1024 queues");
+
+        assertEquals(List.of(), cluster.plans("a"));
+    }
+
+    @Test
     void refusesImpossibleMovesBeforeAnythingChanges() {
         cluster.assertRefused("topicMove -t Orders --finish", "--to begins one");
         cluster.assertRefused("topicMove -t Orders --to c", "broker 'c' is down");

@@ -7,12 +7,18 @@ import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
 
 /**
- * Header of COPY_JOB (30060). The answer is a {@link CopyJobList}. Every action can be repeated.
+ * Header of COPY_JOB (30060). Most actions are answered with a {@link CopyJobList}. Every action can be repeated.
  *
  * @param action one of the constants
  * @param name of the job; empty for the {@link #STATUS} of all
  */
 public record CopyJobRequestHeader(String action, String name) implements CommandHeader {
+    /** To the source of the {@link CopyOrder} in the body. The answer is a {@link CopySizeHeader}. */
+    public static final String SIZE = "size";
+
+    /** Whether the {@link CopyOrder} in the body could start, with copies of that size. Changes nothing. */
+    public static final String CHECK = "check";
+
     /** The body is a {@link CopyOrder}. */
     public static final String START = "start";
 
