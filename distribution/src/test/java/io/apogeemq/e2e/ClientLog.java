@@ -24,6 +24,8 @@ public final class ClientLog {
                     Pattern.compile("get Topic .* RouteInfoFromNameServer is not exist value"),
                     // So it finds no broker to ask for the members of the group.
                     Pattern.compile("doRebalance, .* %RETRY%.*, get consumer id list failed"),
+                    // On a machine with nothing but loopback.
+                    Pattern.compile("Failed to find a usable hardware address"),
                     // Two of its threads send heartbeats at once.
                     Pattern.compile("lock heartBeat, but failed"),
                     // After a rebalance it pulls before its heartbeat has told the broker so.
