@@ -127,6 +127,24 @@ class BrokerTermTest {
 
         promote();
 
+        awaitFirstTermCollected();
+    }
+
+    /** The io threads outlive it, with what they keep for sends. */
+    @Test
+    void nothingHoldsOnToTheTermOfAFormerMaster() {
+        start();
+        for (int i = 0; i < 2; i++) { // the first creates the topic, on another thread
+            assertEquals(ResponseCode.SUCCESS, call(Appends.send("Orders", "")).code());
+        }
+        broker.close();
+
+        start();
+
+        awaitFirstTermCollected();
+    }
+
+    private void awaitFirstTermCollected() {
         await().atMost(TIMEOUT)
                 .until(
                         () -> {
@@ -199,9 +217,10 @@ class BrokerTermTest {
     }
 
     private BrokerFixture.Answer call(int code, String body) {
-        RemotingCommand request =
-                RemotingCommand.request(
-                        code, CommandHeader.EMPTY, body.getBytes(StandardCharsets.UTF_8));
+        return call(RemotingCommand.request(code, CommandHeader.EMPTY, body.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private BrokerFixture.Answer call(RemotingCommand request) {
         try (Caller client = machine.client()) {
             return BrokerFixture.get(
                     client.call(broker.address(), request, TIMEOUT)

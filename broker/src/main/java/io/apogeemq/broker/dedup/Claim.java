@@ -6,6 +6,7 @@ import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.BatchAppendRequest;
 import io.apogeemq.store.append.BatchOutcome;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,7 +30,9 @@ import java.util.Optional;
 public final class Claim implements AutoCloseable {
     private static final int USUAL_MESSAGES = 64;
 
-    private final Deduplicator deduplicator;
+    /** Weak, since io threads keep their claims beyond the end of a term. */
+    private final WeakReference<Deduplicator> deduplicator;
+
     private final BatchCursor cursor = new BatchCursor();
     private final long[] oneOffset = new long[1];
 
@@ -39,12 +42,12 @@ public final class Claim implements AutoCloseable {
     private int held; // tickets
 
     Claim(Deduplicator deduplicator) {
-        this.deduplicator = deduplicator;
+        this.deduplicator = new WeakReference<>(deduplicator);
     }
 
     /** Begins a request; returns whether its topic de-duplicates. If not, nothing need be taken. */
     public boolean begin(TopicConfig topic) {
-        rule = deduplicator.rules().of(topic);
+        rule = deduplicator().rules().of(topic);
         return rule != null;
     }
 
@@ -69,7 +72,7 @@ public final class Claim implements AutoCloseable {
     }
 
     private boolean tryTake(int count) {
-        RecentKeys keys = deduplicator.keys();
+        RecentKeys keys = deduplicator().keys();
         boolean isTaken = keys != null && keys.claimIfUnknown(fingerprints, count, tickets);
         held = isTaken ? count : 0;
         return isTaken;
@@ -116,7 +119,7 @@ public final class Claim implements AutoCloseable {
      * @param fresh gets their indexes
      */
     private List<SortedBatch.Part> sort(List<Sent> messages, List<Integer> fresh) {
-        RecentKeys keys = deduplicator.keys();
+        RecentKeys keys = deduplicator().keys();
         long[] found = new long[messages.size()]; // for each new message
         List<SortedBatch.Part> parts = new ArrayList<>();
         do {
@@ -145,14 +148,14 @@ public final class Claim implements AutoCloseable {
             }
         } while (!keys.claimIfUnchanged(fingerprints, found, fresh.size(), tickets));
         held = fresh.size();
-        deduplicator.countRepeats(messages.size() - fresh.size());
+        deduplicator().countRepeats(messages.size() - fresh.size());
         return parts;
     }
 
     private Optional<FirstCopy> firstCopy(Sent message, long physicalOffset) {
         return physicalOffset == RecentKeys.NONE
                 ? Optional.empty()
-                : deduplicator.firstCopies().repeatedBy(message.content, rule, physicalOffset);
+                : deduplicator().firstCopies().repeatedBy(message.content, rule, physicalOffset);
     }
 
     private static SortedBatch.Part part(
@@ -175,7 +178,7 @@ public final class Claim implements AutoCloseable {
     private void stored(long[] physicalOffsets, long storeTimestamp) {
         if (held > 0) {
             long expiry = storeTimestamp + rule.windowMillis();
-            deduplicator.keys().settle(tickets, held, physicalOffsets, expiry);
+            deduplicator().keys().settle(tickets, held, physicalOffsets, expiry);
             held = 0;
         }
     }
@@ -184,9 +187,14 @@ public final class Claim implements AutoCloseable {
     @Override
     public void close() {
         if (held > 0) {
-            deduplicator.keys().release(tickets, held);
+            deduplicator().keys().release(tickets, held);
             held = 0;
         }
+    }
+
+    /** Its processor keeps it alive during a request. */
+    private Deduplicator deduplicator() {
+        return deduplicator.get();
     }
 
     private long fingerprint(AppendRequest message) {
