@@ -217,7 +217,9 @@ class BrokerTermTest {
     }
 
     private BrokerFixture.Answer call(int code, String body) {
-        return call(RemotingCommand.request(code, CommandHeader.EMPTY, body.getBytes(StandardCharsets.UTF_8)));
+        return call(
+                RemotingCommand.request(
+                        code, CommandHeader.EMPTY, body.getBytes(StandardCharsets.UTF_8)));
     }
 
     private BrokerFixture.Answer call(RemotingCommand request) {

@@ -140,6 +140,7 @@ class CopyPowerCutTest {
         random = new SplittableRandom(seed);
         config =
                 StoreConfig.at(Path.of("/store"))
+                        .retention(SimulatedDisk.WITHOUT_RESERVE)
                         .sizes(70 * 1024, 400, 3500)
                         .preallocateBytes(4096)
                         .flush(new FlushConfig(mode, Duration.ofMillis(200)))

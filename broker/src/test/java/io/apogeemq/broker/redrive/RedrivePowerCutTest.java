@@ -73,6 +73,7 @@ class RedrivePowerCutTest {
             random = new SplittableRandom(seed);
             config =
                     StoreConfig.at(Path.of("/store"))
+                            .retention(SimulatedDisk.WITHOUT_RESERVE)
                             .sizes(70 * 1024, 400, 3500)
                             .preallocateBytes(4096)
                             .flush(new FlushConfig(mode, Duration.ofMillis(40)))

@@ -3,17 +3,20 @@ package io.apogeemq.store.crash;
 import io.apogeemq.store.file.FileMap;
 import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.retention.RetentionConfig;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -39,6 +42,23 @@ import java.util.function.Predicate;
  * <p>Errors: from the cut on every operation throws {@link PowerCut}.
  */
 public final class SimulatedDisk implements StoreFiles {
+
+    /**
+     * The usual retention, but without the reserve of 16 MiB: each power cut copies the disk, and a
+     * thread's read buffers keep earlier stores reachable for a while.
+     */
+    public static final RetentionConfig WITHOUT_RESERVE =
+            new RetentionConfig(
+                    Duration.ofHours(72),
+                    Set.of(4),
+                    Duration.ofSeconds(10),
+                    0.75,
+                    0.85,
+                    0.90,
+                    true,
+                    10,
+                    Duration.ofMillis(100),
+                    0);
 
     private static final long NEVER = Long.MAX_VALUE;
     private static final int WRITE_BACK_EVERY = 12;
