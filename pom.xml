@@ -11,6 +11,13 @@
     <name>ApogeeMQ</name>
     <description>A message broker for RocketMQ clients</description>
 
+    <licenses>
+        <license>
+            <name>Apache-2.0</name>
+            <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
+        </license>
+    </licenses>
+
     <modules>
         <module>common</module>
         <module>remoting</module>
@@ -38,12 +45,17 @@
         <lz4.version>1.13.0</lz4.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <ratis.version>3.3.0</ratis.version>
+        <prometheus.version>1.10.0</prometheus.version>
+        <jte.version>3.2.5</jte.version>
+        <htmx.version>2.0.10</htmx.version>
+        <uplot.version>1.6.30</uplot.version>
 
         <junit.version>6.1.3</junit.version>
         <awaitility.version>4.3.0</awaitility.version>
         <jqwik.version>1.9.3</jqwik.version>
         <archunit.version>1.5.0</archunit.version>
         <jmh.version>1.37</jmh.version>
+        <selenium.version>4.53.0</selenium.version>
         <h2.version>2.3.232</h2.version>
         <postgresql.version>42.7.13</postgresql.version>
         <rocketmq5.version>5.5.0</rocketmq5.version>
@@ -166,6 +178,13 @@
                 <version>${hdrhistogram.version}</version>
             </dependency>
 
+            <dependency>
+                <groupId>io.prometheus</groupId>
+                <artifactId>prometheus-metrics-bom</artifactId>
+                <version>${prometheus.version}</version>
+                <type>pom</type>
+                <scope>import</scope>
+            </dependency>
             <dependency>
                 <groupId>org.apache.ratis</groupId>
                 <artifactId>ratis-server</artifactId>
