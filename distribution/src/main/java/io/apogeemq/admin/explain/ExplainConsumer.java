@@ -1,0 +1,32 @@
+package io.apogeemq.admin.explain;
+
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.finding.DiagnosisOutput;
+import java.util.List;
+import org.apache.commons.cli.Options;
+
+/** The command {@code explainConsumer}. Threads: confined to the main thread. */
+public final class ExplainConsumer {
+    private ExplainConsumer() {}
+
+    public static Command command() {
+        return new Command(
+                Subject.GROUPS,
+                "explainConsumer",
+                "say why a consumer group does not progress, and what to do",
+                new Options()
+                        .addOption(OptionTexts.required("g", "consumerGroup", "name of the group"))
+                        .addOption(DiagnosisOutput.languageOption()),
+                List.of("-g billing"),
+                ExplainConsumer::run);
+    }
+
+    private static void run(Invocation call) {
+        var output = new DiagnosisOutput(call);
+        String group = call.arguments().require("consumerGroup");
+        output.answer(new ConsumerExplainer(call.admin()).explain(group));
+    }
+}

@@ -1,0 +1,44 @@
+package io.apogeemq.admin.finding;
+
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonOut;
+
+/**
+ * What a finding concerns, for links. A part that does not apply is empty.
+ *
+ * @param address of a broker if there is a broker name, else of a NameServer
+ */
+public record About(String group, String topic, String brokerName, String address)
+        implements JsonBody {
+    public static final About CLUSTER = new About("", "", "", "");
+
+    public static About group(String group) {
+        return new About(group, "", "", "");
+    }
+
+    public static About broker(String brokerName, String address) {
+        return new About("", "", brokerName, address);
+    }
+
+    public static About nameServer(String address) {
+        return new About("", "", "", address);
+    }
+
+    public About inTopic(String topic) {
+        return new About(group, topic, brokerName, address);
+    }
+
+    public About onBroker(String brokerName, String address) {
+        return new About(group, topic, brokerName, address);
+    }
+
+    @Override
+    public void write(JsonOut out) {
+        out.beginObject()
+                .memberUnlessEmpty("group", group)
+                .memberUnlessEmpty("topic", topic)
+                .memberUnlessEmpty("brokerName", brokerName)
+                .memberUnlessEmpty("address", address)
+                .endObject();
+    }
+}

@@ -1,0 +1,106 @@
+package io.apogeemq.admin.finding;
+
+import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.remoting.code.ResponseCode;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** What one server answered, or why there is no answer. Immutable. */
+public final class Asked<T> {
+    private static final int MAX_THREADS = 64;
+
+    private final String server;
+    private final T value; // null: no answer
+    private final MqException failure; // null: answered
+
+    private Asked(String server, T value, MqException failure) {
+        this.server = server;
+        this.value = value;
+        this.failure = failure;
+    }
+
+    /** Asks now. */
+    public static <T> Asked<T> of(String server, Supplier<T> question) {
+        try {
+            return new Asked<>(server, question.get(), null);
+        } catch (MqException e) {
+            return new Asked<>(server, null, e);
+        }
+    }
+
+    /** Questions several servers at once, so that their timeouts do not add up. */
+    public static <S, R> List<R> inParallel(List<S> servers, Function<S, R> questions) {
+        if (servers.size() <= 1) {
+            return servers.stream().map(questions).toList();
+        }
+        ExecutorService threads =
+                Executors.newFixedThreadPool(
+                        Math.min(MAX_THREADS, servers.size()),
+                        task -> new Thread(task, "diagnosis"));
+        try {
+            List<CompletableFuture<R>> answers =
+                    servers.stream()
+                            .map(
+                                    it ->
+                                            CompletableFuture.supplyAsync(
+                                                    () -> questions.apply(it), threads))
+                            .toList();
+            return answers.stream().map(CompletableFuture::join).toList(); // each request times out
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    /** Asks the same server something else, unless it was silent: that costs only one timeout. */
+    public <N> Asked<N> then(Supplier<N> question) {
+        return isSilent() ? new Asked<>(server, null, failure) : of(server, question);
+    }
+
+    public <N> Asked<N> map(Function<T, N> part) {
+        return new Asked<>(server, value == null ? null : part.apply(value), failure);
+    }
+
+    public String server() {
+        return server;
+    }
+
+    public Optional<T> answer() {
+        return Optional.ofNullable(value);
+    }
+
+    /** The answer that a check needs. Without one, the check is recorded as not made. */
+    public Optional<T> neededFor(Kind check, Findings findings) {
+        if (failure != null) {
+            findings.unchecked(
+                    check,
+                    isUnsupported() ? Unchecked.Reason.NOT_SUPPORTED : Unchecked.Reason.NO_ANSWER,
+                    server);
+        }
+        return answer();
+    }
+
+    /** Whether nothing came back, not even a refusal. */
+    public boolean isSilent() {
+        return failure != null && !(failure instanceof BrokerRefusedException);
+    }
+
+    public boolean isUnsupported() {
+        return failure instanceof BrokerRefusedException refusal
+                && refusal.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
+    }
+
+    /** The innermost reason of the failure; empty if there is an answer. */
+    public String problem() {
+        String text = "";
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            text = cause.getMessage() == null ? text : cause.getMessage();
+        }
+        return text;
+    }
+}

@@ -1,0 +1,52 @@
+package io.apogeemq.admin.finding;
+
+import io.apogeemq.remoting.json.JsonBody;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The result of examining a cluster or a group. Immutable.
+ *
+ * @param findings the most urgent first; at most {@link Findings#MAX_PER_KIND} of a kind
+ * @param omitted the number of findings beyond that limit
+ */
+public record Diagnosis(List<Finding> findings, int omitted, List<Unchecked> unchecked) {
+    public Diagnosis {
+        findings = List.copyOf(findings);
+        unchecked = List.copyOf(unchecked);
+    }
+
+    public Verdict verdict() {
+        if (has(Severity.CRITICAL)) {
+            return Verdict.CRITICAL;
+        }
+        if (has(Severity.WARNING)) {
+            return Verdict.WARNING;
+        }
+        return unchecked.isEmpty() ? Verdict.HEALTHY : Verdict.INCOMPLETE;
+    }
+
+    /** Says how many findings were left out; for when {@link #omitted} is not 0. */
+    public String omittedText(Locale language) {
+        return Sentences.in(language)
+                .text("omitted", Map.of("count", new Fact.Amount(omitted, Fact.Unit.COUNT)));
+    }
+
+    public JsonBody json(Locale language) {
+        return out ->
+                out.beginObject()
+                        .member("verdict", verdict().id())
+                        .objects(
+                                "findings", findings.stream().map(it -> it.json(language)).toList())
+                        .member("omitted", omitted)
+                        .objects(
+                                "unchecked",
+                                unchecked.stream().map(it -> it.json(language)).toList())
+                        .endObject();
+    }
+
+    private boolean has(Severity severity) {
+        return findings.stream().anyMatch(it -> it.severity() == severity);
+    }
+}

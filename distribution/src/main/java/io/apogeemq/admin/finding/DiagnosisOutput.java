@@ -1,0 +1,57 @@
+package io.apogeemq.admin.finding;
+
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.UsageProblem;
+import java.io.PrintStream;
+import java.util.Locale;
+import org.apache.commons.cli.Option;
+
+/** Prints a diagnosis for mqadmin, and sets the exit code. Threads: the main thread. */
+public final class DiagnosisOutput {
+    private final Invocation call;
+    private final Locale language;
+
+    /**
+     * Reads the options, so that a mistake shows before the cluster is asked.
+     *
+     * @throws UsageProblem if the language is unknown
+     */
+    public DiagnosisOutput(Invocation call) {
+        this.call = call;
+        String name = call.arguments().text("language").orElse("en");
+        this.language =
+                switch (name) {
+                    case "en" -> Locale.ENGLISH;
+                    case "zh" -> Locale.SIMPLIFIED_CHINESE;
+                    default -> throw new UsageProblem("--language '" + name + "' must be en or zh");
+                };
+    }
+
+    public static Option languageOption() {
+        return OptionTexts.value("language", "language of the sentences, en or zh (default: en)");
+    }
+
+    public void answer(Diagnosis diagnosis) {
+        call.answer(diagnosis.json(language), out -> print(out, diagnosis));
+    }
+
+    private void print(PrintStream out, Diagnosis diagnosis) {
+        for (Finding finding : diagnosis.findings()) {
+            out.printf(
+                    "%s: %s [%s]%n",
+                    finding.severity().text(language),
+                    finding.title(language),
+                    finding.kind().id());
+            out.println("  " + finding.evidence(language));
+            out.println("  " + finding.remedy(language));
+            finding.command().ifPresent(command -> out.println("    " + command));
+            out.println();
+        }
+        if (diagnosis.omitted() > 0) {
+            out.println(diagnosis.omittedText(language));
+        }
+        diagnosis.unchecked().forEach(gap -> out.println(gap.text(language)));
+        out.println(diagnosis.verdict().text(language));
+    }
+}

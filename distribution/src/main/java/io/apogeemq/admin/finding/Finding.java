@@ -1,0 +1,163 @@
+package io.apogeemq.admin.finding;
+
+import io.apogeemq.remoting.json.JsonBody;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One thing that is wrong, with its evidence and its remedy. Immutable.
+ *
+ * @param variant selects other sentences of the same kind; usually empty
+ * @param facts what the sentences are made of, besides the parts of {@code about}
+ * @param arguments of the mqadmin command that belongs to the remedy; empty if there is none
+ */
+public record Finding(
+        Kind kind,
+        String variant,
+        Severity severity,
+        About about,
+        Map<String, Fact> facts,
+        List<String> arguments) {
+    public Finding {
+        facts = Collections.unmodifiableMap(new LinkedHashMap<>(facts));
+        arguments = List.copyOf(arguments);
+    }
+
+    public static Builder of(Kind kind, Severity severity, About about) {
+        return new Builder(kind, severity, about);
+    }
+
+    public String title(Locale language) {
+        return kind.title(language);
+    }
+
+    /** What was seen, in a sentence or two. */
+    public String evidence(Locale language) {
+        return sentence("evidence", language);
+    }
+
+    /** What to do, in a sentence or two. */
+    public String remedy(Locale language) {
+        return sentence("remedy", language);
+    }
+
+    /** The command that the remedy speaks of, quoted for a POSIX shell. */
+    public Optional<String> command() {
+        return arguments.isEmpty()
+                ? Optional.empty()
+                : Optional.of("mqadmin " + ShellWords.line(arguments));
+    }
+
+    /** The same finding, with a command that names its NameServers. */
+    Finding askingAt(String nameServers) {
+        if (arguments.isEmpty() || arguments.contains("-n")) {
+            return this;
+        }
+        List<String> words = new ArrayList<>(arguments);
+        words.addAll(1, List.of("-n", nameServers));
+        return new Finding(kind, variant, severity, about, facts, words);
+    }
+
+    private String sentence(String part, Locale language) {
+        Map<String, Fact> all = new HashMap<>(facts);
+        all.put("group", new Fact.Text(about.group()));
+        all.put("topic", new Fact.Text(about.topic()));
+        all.put("brokerName", new Fact.Text(about.brokerName()));
+        all.put("address", new Fact.Text(about.address()));
+        Sentences sentences = Sentences.in(language);
+        String own = kind.id() + "." + variant + "." + part;
+        return sentences.text(sentences.has(own) ? own : kind.id() + "." + part, all);
+    }
+
+    public JsonBody json(Locale language) {
+        return out ->
+                out.beginObject()
+                        .member("kind", kind.id())
+                        .member("severity", severity.id())
+                        .member("about", about)
+                        .member("title", title(language))
+                        .member("evidence", evidence(language))
+                        .member("remedy", remedy(language))
+                        .memberUnlessEmpty("command", command().orElse(""))
+                        .objectsByName("facts", facts)
+                        .endObject();
+    }
+
+    /** Collects the facts of a finding. Threads: confined to its creator. */
+    public static final class Builder {
+        /** Client ids and filters are as long as their senders like. */
+        private static final int MAX_TEXT_CHARS = 300;
+
+        private final Kind kind;
+        private final Severity severity;
+        private final About about;
+        private final Map<String, Fact> facts = new LinkedHashMap<>();
+        private String variant = "";
+        private List<String> arguments = List.of();
+
+        private Builder(Kind kind, Severity severity, About about) {
+            this.kind = kind;
+            this.severity = severity;
+            this.about = about;
+        }
+
+        public Builder variant(String variant) {
+            this.variant = variant;
+            return this;
+        }
+
+        public Builder text(String name, String text) {
+            return with(name, new Fact.Text(shortened(text)));
+        }
+
+        public Builder names(String name, Collection<?> names) {
+            return with(
+                    name,
+                    new Fact.Names(names.stream().map(it -> shortened(it.toString())).toList()));
+        }
+
+        public Builder count(String name, long count) {
+            return with(name, new Fact.Amount(count, Fact.Unit.COUNT));
+        }
+
+        public Builder position(String name, long idOrOffset) {
+            return with(name, new Fact.Amount(idOrOffset, Fact.Unit.POSITION));
+        }
+
+        public Builder millis(String name, long millis) {
+            return with(name, new Fact.Amount(millis, Fact.Unit.MILLIS));
+        }
+
+        public Builder bytes(String name, long bytes) {
+            return with(name, new Fact.Amount(bytes, Fact.Unit.BYTES));
+        }
+
+        /** A command of mqadmin and its options, without {@code -n}. */
+        public Builder command(String... words) {
+            arguments = List.of(words);
+            return this;
+        }
+
+        public Finding build() {
+            return new Finding(kind, variant, severity, about, facts, arguments);
+        }
+
+        private Builder with(String name, Fact fact) {
+            facts.put(name, fact);
+            return this;
+        }
+
+        private static String shortened(String text) {
+            return text.codePointCount(0, text.length()) <= MAX_TEXT_CHARS
+                    ? text
+                    : text.substring(0, text.offsetByCodePoints(0, MAX_TEXT_CHARS)) + "...";
+        }
+    }
+}

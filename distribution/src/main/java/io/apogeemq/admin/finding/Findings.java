@@ -1,0 +1,59 @@
+package io.apogeemq.admin.finding;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Collects what the checks of one run find, and what they can't check. Threads: one at a time. */
+public final class Findings {
+    /** One cause can affect thousands of groups. A check adds its worst findings first. */
+    public static final int MAX_PER_KIND = 20;
+
+    private final List<Finding> found = new ArrayList<>();
+    private final Map<Unchecked.Reason, Map<Kind, SortedSet<String>>> gaps =
+            new EnumMap<>(Unchecked.Reason.class);
+
+    public void add(Finding.Builder finding) {
+        found.add(finding.build());
+    }
+
+    public void unchecked(Kind kind, Unchecked.Reason reason, String server) {
+        gaps.computeIfAbsent(reason, it -> new EnumMap<>(Kind.class))
+                .computeIfAbsent(kind, it -> new TreeSet<>())
+                .add(server);
+    }
+
+    /** Ends the run. The commands of the remedies will name these NameServers. */
+    public Diagnosis diagnosis(String nameServers) {
+        found.sort(Comparator.comparing(Finding::severity).reversed().thenComparing(Finding::kind));
+        Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
+        List<Finding> shown = new ArrayList<>();
+        for (Finding finding : found) {
+            if (counts.merge(finding.kind(), 1, Integer::sum) <= MAX_PER_KIND) {
+                shown.add(finding.askingAt(nameServers));
+            }
+        }
+        return new Diagnosis(shown, found.size() - shown.size(), unchecked());
+    }
+
+    /** Checks that failed on the same servers for the same reason share an entry. */
+    private List<Unchecked> unchecked() {
+        List<Unchecked> all = new ArrayList<>();
+        gaps.forEach(
+                (reason, serversByKind) -> {
+                    Map<List<String>, List<Kind>> kinds = new LinkedHashMap<>();
+                    serversByKind.forEach(
+                            (kind, servers) ->
+                                    kinds.computeIfAbsent(
+                                                    List.copyOf(servers), it -> new ArrayList<>())
+                                            .add(kind));
+                    kinds.forEach((servers, same) -> all.add(new Unchecked(same, reason, servers)));
+                });
+        return all;
+    }
+}

@@ -1,0 +1,47 @@
+package io.apogeemq.admin.finding;
+
+import java.util.Locale;
+
+/** What can be found. Among findings of one severity, causes come before their effects. */
+public enum Kind {
+    NAMESERVER_UNREACHABLE,
+    NAMESERVERS_DISAGREE,
+    NO_BROKER,
+    BROKER_UNREACHABLE,
+    NO_MASTER,
+    SLAVE_OUT_OF_SYNC,
+    UNLIKE_SETTINGS,
+    CLOCK_SKEW,
+    DISK_FULL,
+    DISK_FILLING,
+    MESSAGES_EXPIRING,
+    DEAD_LETTERS_GROWING,
+    OLD_TRANSACTIONS,
+
+    UNKNOWN_GROUP,
+    NO_MEMBER,
+    PAUSED,
+    CONSUMPTION_DISABLED,
+    DUPLICATE_CLIENT_ID,
+    DIFFERENT_SUBSCRIPTIONS,
+    UNKNOWN_TOPIC,
+    TOPIC_NOT_READABLE,
+    UNREADABLE_QUEUES,
+    QUEUE_LOCKED,
+    BLOCKED_QUEUE,
+    FILTER_MATCHES_NOTHING,
+    OVER_QUOTA,
+    QUEUES_NOT_PULLED,
+    TOO_SLOW,
+    IDLE_MEMBERS;
+
+    /** The stable name in JSON and in the manual, such as {@code no-member}. */
+    public String id() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** A few words without facts. */
+    public String title(Locale language) {
+        return Sentences.in(language).text(id() + ".title");
+    }
+}

@@ -1,0 +1,24 @@
+package io.apogeemq.admin.finding;
+
+import io.apogeemq.logging.ControlCharacters;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Writes a command line for a POSIX shell in which every word stays one literal word. */
+final class ShellWords {
+    private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_%@:.,/=+-]+");
+
+    private ShellWords() {}
+
+    static String line(List<String> words) {
+        return words.stream().map(ShellWords::quoted).collect(Collectors.joining(" "));
+    }
+
+    /** Control characters are spelled out: a terminal would act on them even inside quotes. */
+    private static String quoted(String word) {
+        return PLAIN.matcher(word).matches()
+                ? word
+                : "'" + ControlCharacters.escape(word).replace("'", "'\\''") + "'";
+    }
+}
