@@ -11,6 +11,7 @@ import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.RoleKeeper;
 import io.apogeemq.broker.failover.Slaves;
 import io.apogeemq.broker.failover.Stall;
+import io.apogeemq.broker.metrics.BrokerMetrics;
 import io.apogeemq.broker.replication.MemberStore;
 import io.apogeemq.broker.replication.StoreChanges;
 import io.apogeemq.common.concurrent.FailingTasks;
@@ -18,14 +19,17 @@ import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
+import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.store.LogOffsets;
 import io.apogeemq.store.StoreException;
+import io.apogeemq.store.StoreState;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.flush.FlushConfig;
 import io.apogeemq.store.retention.DiskRoom;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -71,9 +75,13 @@ public final class BrokerServer implements AutoCloseable {
     private final Leadership byConfiguration;
     private final Optional<Elected> elected;
     private final Loop roleThread;
+    private final BrokerMetrics metrics;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile Role wanted; // null until an elected broker knows its role
     private volatile StoreChange wantedChange; // by the current term; null: none
+
+    private volatile boolean isStarted;
+    private volatile boolean hasCaughtUp; // as a slave, once in this term
 
     // written by: role
     private volatile BrokerTerm term; // the latest one; null before the first
@@ -102,6 +110,7 @@ public final class BrokerServer implements AutoCloseable {
         this.byConfiguration = Leadership.CONFIGURED.telling(store::markReplicated);
         this.elected = config.failover().map(failover -> new Elected(failover, files));
         this.roleThread = machine.loop("role", this::turn, this::roleThreadFailed);
+        this.metrics = new BrokerMetrics(config.identity());
         boolean done = false;
         try {
             open();
@@ -136,6 +145,7 @@ public final class BrokerServer implements AutoCloseable {
     private void buildTerm(Role next, BrokerConfig inRole, Optional<BrokerTerm> before)
             throws IOException {
         role = next;
+        hasCaughtUp = false;
         term =
                 new BrokerTerm(
                         inRole,
@@ -176,6 +186,7 @@ public final class BrokerServer implements AutoCloseable {
         }
         roleThread.start();
         elected.ifPresent(it -> it.roles.start());
+        isStarted = true;
     }
 
     // ---- roles
@@ -279,6 +290,7 @@ public final class BrokerServer implements AutoCloseable {
 
         @Override
         public void caughtUp() throws IOException {
+            hasCaughtUp = true;
             if (store.isIncomplete()) {
                 store.markComplete();
                 elected.ifPresent(it -> it.roles.wake());
@@ -382,6 +394,52 @@ public final class BrokerServer implements AutoCloseable {
     /** The address that was advertised at the start, {@code ip:port}. */
     public String address() {
         return config.identity().address();
+    }
+
+    public BrokerMetrics metrics() {
+        return metrics;
+    }
+
+    /** Whether the broker is alive and ready. Never blocks. */
+    public BrokerHealth health() {
+        if (closed.get()) {
+            return BrokerHealth.notReady("stopping");
+        }
+        StoreState state = store.get().state();
+        String refusal = state instanceof StoreState.NotWritable it ? it.detail() : "";
+        List<String> ended = store.get().failingTasks().endedThreads();
+        BrokerTerm now = term;
+        if (store.isBroken()) {
+            return BrokerHealth.failed("the store has failed: " + refusal);
+        } else if (!ended.isEmpty()) {
+            return BrokerHealth.failed("an error has ended the threads " + ended);
+        } else if (!isStarted) {
+            return BrokerHealth.notReady("starting");
+        } else if (hasFailed) {
+            return BrokerHealth.notReady("this broker can't take its role, see its log");
+        } else if (isChanging) {
+            return BrokerHealth.notReady("changing its role");
+        } else if (now == null) {
+            return BrokerHealth.notReady("no controller has given this broker a role yet");
+        }
+        return healthIn(now, refusal);
+    }
+
+    private BrokerHealth healthIn(BrokerTerm now, String refusal) {
+        HaStatus ha = now.haStatus();
+        if (!ha.isMaster() && !hasCaughtUp) {
+            return BrokerHealth.notReady(
+                    "this slave has not caught up with a master yet: " + ha.state());
+        }
+        if (now.registration().isUnknown()) {
+            return BrokerHealth.notReady(
+                    "not registered at any name server of " + now.registration().nameServers());
+        }
+        if (!ha.isMaster()) {
+            return BrokerHealth.ready("slave: " + ha.state());
+        }
+        return BrokerHealth.ready(
+                refusal.isEmpty() ? "master" : "master, takes no messages: " + refusal);
     }
 
     /** Number of pulls that wait for a message. */

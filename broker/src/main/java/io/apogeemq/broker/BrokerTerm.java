@@ -41,6 +41,7 @@ import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.broker.transaction.TransactionFeature;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.store.dispatch.ArrivalListener;
 import java.util.List;
 import java.util.Optional;
@@ -240,6 +241,10 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
 
     void follow(Master current) {
         follower.followOnly(current);
+    }
+
+    HaStatus haStatus() {
+        return follower.status().status();
     }
 
     int parkedPulls() {

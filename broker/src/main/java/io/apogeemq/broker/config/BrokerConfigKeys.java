@@ -376,6 +376,8 @@ public final class BrokerConfigKeys {
                         .add(TransactionKeys.all())
                         .section("Index of keys")
                         .add(IndexKeys.all())
+                        .section("Metrics")
+                        .add(MetricsKeys.all())
                         .section("Settings")
                         .add(CONFIG_BLACK_LIST, ConfigSchema.STRICT);
         schema.section("Not in this release").add(UNSUPPORTED_SWITCHES.toArray(ConfigKey[]::new));

@@ -76,6 +76,7 @@ final class NamesrvLink {
     private Future<?> timer;
     private Future<?> heartbeats;
     private volatile boolean registered; // written by: scheduler
+    private volatile boolean wasRegistered; // ever; written by: scheduler
     private volatile boolean stopped;
 
     NamesrvLink(
@@ -100,6 +101,10 @@ final class NamesrvLink {
 
     boolean isRegistered() {
         return registered;
+    }
+
+    boolean wasRegistered() {
+        return wasRegistered;
     }
 
     String trouble() {
@@ -347,6 +352,7 @@ final class NamesrvLink {
                     identity.address());
         }
         registered = true;
+        wasRegistered = true;
 
         hasFailed = false;
         trouble = "";

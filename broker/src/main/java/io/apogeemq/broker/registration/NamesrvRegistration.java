@@ -220,6 +220,12 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
         return count;
     }
 
+    /** Whether name servers are configured, and none of them has taken a registration yet. */
+    public boolean isUnknown() {
+        List<NamesrvLink> now = links;
+        return !now.isEmpty() && now.stream().noneMatch(NamesrvLink::wasRegistered);
+    }
+
     /** Why registrations fail; empty if none does. */
     public String trouble() {
         return String.join(

@@ -39,7 +39,7 @@ public final class HaStatusProcessor implements RequestProcessor {
                         ResponseCode.SUCCESS, null, CommandHeader.EMPTY, status().toJson()));
     }
 
-    private HaStatus status() {
+    public HaStatus status() {
         return follower.map(Follower::status).orElseGet(replication::status);
     }
 

@@ -2,10 +2,13 @@ package io.apogeemq.common.concurrent;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Supplier;
 
 /**
@@ -24,6 +27,7 @@ public final class FailingTasks {
     private final Clock clock;
     private final Map<String, Failures> failures = new ConcurrentHashMap<>();
     private final Map<String, Supplier<String>> watched = new ConcurrentHashMap<>();
+    private final Set<String> ended = new ConcurrentSkipListSet<>();
 
     private record Failures(
             String problem, long count, long sinceMillis, long lastNanos, boolean hasSucceeded) {
@@ -104,6 +108,12 @@ public final class FailingTasks {
     /** Notes that an error has ended a thread. */
     public void ended(String thread, Throwable cause) {
         failed(thread, "the thread has ended, restart the server: " + describe(cause));
+        ended.add(thread);
+    }
+
+    /** The threads that an error has ended. */
+    public List<String> endedThreads() {
+        return List.copyOf(ended);
     }
 
     /** The problem of each failing task, by its name. */
