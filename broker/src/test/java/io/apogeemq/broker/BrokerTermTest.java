@@ -56,6 +56,7 @@ class BrokerTermTest {
                     QUERY_TOPIC_CONSUME_BY_WHO SEARCH_OFFSET_BY_TIMESTAMP UPDATE_BROKER_CONFIG
                     VERIFY_STORE VIEW_BROKER_STATS_DATA VIEW_MESSAGE_BY_ID
                     GET_GROWTH_PLANS GET_LAG UPDATE_AND_GET_GROUP_FORBIDDEN
+                    LIST_GROUP_SUMMARIES
                     """);
     private static final Set<String> MASTER_ON_IO =
             names(

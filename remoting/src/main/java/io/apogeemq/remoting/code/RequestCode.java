@@ -572,6 +572,9 @@ public final class RequestCode {
     /** Admin tool to master: what CLONE_GROUP_OFFSET would do. */
     public static final int PREVIEW_CLONE_OFFSET = 30_052;
 
+    /** Admin tool to broker: lag, members and dead letters of all groups, a row for each. */
+    public static final int LIST_GROUP_SUMMARIES = 30_095;
+
     /** Admin tool to master: start or stop a copy job, or report the progress. */
     public static final int COPY_JOB = 30_060;
 
