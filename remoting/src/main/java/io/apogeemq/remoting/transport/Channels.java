@@ -28,13 +28,7 @@ public final class Channels {
             ConnectionOptions options,
             RequestReceiver receiver,
             Predicate<Channel> admit) {
-        return new ServerBootstrap()
-                .group(loops.group())
-                .channel(loops.serverChannel())
-                .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.ALLOCATOR, loops.allocator())
+        return listener(loops)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark(options))
                 .childHandler(
                         new ChannelInitializer<>() {
@@ -54,6 +48,17 @@ public final class Channels {
                             }
                         })
                 .bind(address);
+    }
+
+    /** The threads and socket options of a listening channel, for any protocol. */
+    public static ServerBootstrap listener(EventLoops loops) {
+        return new ServerBootstrap()
+                .group(loops.group())
+                .channel(loops.serverChannel())
+                .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.ALLOCATOR, loops.allocator());
     }
 
     /** Starts connecting; the channel's last handler is its {@link ChannelConnection}. */

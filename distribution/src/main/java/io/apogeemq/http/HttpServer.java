@@ -1,0 +1,147 @@
+package io.apogeemq.http;
+
+import io.apogeemq.common.concurrent.BoundedExecutor;
+import io.apogeemq.remoting.transport.Channels;
+import io.apogeemq.remoting.transport.EventLoops;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Listens on one port, and gives every request to one handler. Until the first connection it starts
+ * no thread and loads no class of the codec.
+ *
+ * <p>Threads: started and closed by one thread. Close it before its {@link EventLoops}.
+ */
+public final class HttpServer implements AutoCloseable {
+    private static final int BODIES_IN_MEMORY = 4;
+
+    private final EventLoops loops;
+    private final HttpLimits limits;
+    private final Handler handler;
+    private final BoundedExecutor handlers;
+    private final BoundedExecutor streams;
+    private final Semaphore freeConnections;
+    private final Semaphore freeStreams;
+    private final Semaphore freeBodyBytes;
+    private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
+    private volatile Channel listening;
+    private volatile boolean closed;
+
+    /** Its threads are named after {@code name}. */
+    public HttpServer(String name, EventLoops loops, HttpLimits limits, Handler handler) {
+        this.loops = loops;
+        this.limits = limits;
+        this.handler = handler;
+        this.handlers = new BoundedExecutor(name, limits.handlerThreads(), limits.maxConnections());
+        this.streams =
+                new BoundedExecutor(name + "-stream", limits.maxStreams(), limits.maxStreams());
+        this.freeConnections = new Semaphore(limits.maxConnections());
+        this.freeStreams = new Semaphore(limits.maxStreams());
+        this.freeBodyBytes =
+                new Semaphore(Math.multiplyExact(BODIES_IN_MEMORY, limits.maxBodyBytes()));
+    }
+
+    /**
+     * Starts listening. After a failure it can be called again, with another port.
+     *
+     * @param port 0 for any free one
+     * @throws HttpPortUnavailable if the port is taken, or the address is not one of this machine
+     */
+    public void start(String host, int port) {
+        var address = new InetSocketAddress(host, port);
+        if (address.isUnresolved()) {
+            throw new HttpPortUnavailable(host, port, "unknown host", null);
+        }
+        ChannelFuture bound =
+                Channels.listener(loops)
+                        .childHandler(
+                                new ChannelInitializer<>() {
+                                    @Override
+                                    protected void initChannel(Channel channel) {
+                                        admit(channel);
+                                    }
+                                })
+                        .bind(address)
+                        .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new HttpPortUnavailable(host, port, bound.cause().getMessage(), bound.cause());
+        }
+        listening = bound.channel();
+    }
+
+    /** The port of a started server; the actual one if 0 was asked for. */
+    public int port() {
+        return ((InetSocketAddress) listening.localAddress()).getPort();
+    }
+
+    /** Stops listening, ends connections and streams, and waits for the handlers. */
+    @Override
+    public void close() {
+        closed = true;
+        if (listening != null) {
+            listening.close().awaitUninterruptibly();
+        }
+        for (Channel connection : List.copyOf(connections)) {
+            connection.close().awaitUninterruptibly();
+        }
+        handlers.close();
+        streams.close();
+    }
+
+    private void admit(Channel channel) {
+        if (!freeConnections.tryAcquire()) {
+            channel.close();
+            return;
+        }
+        connections.add(channel);
+        channel.closeFuture()
+                .addListener(
+                        ended -> {
+                            connections.remove(channel);
+                            freeConnections.release();
+                        });
+        if (closed) {
+            channel.close();
+        } else {
+            HttpConnection.attach(this, channel);
+        }
+    }
+
+    HttpLimits limits() {
+        return limits;
+    }
+
+    Handler handler() {
+        return handler;
+    }
+
+    boolean tryHandle(Runnable exchange) {
+        return handlers.tryExecute(exchange);
+    }
+
+    boolean tryStream(Runnable stream) {
+        return freeStreams.tryAcquire()
+                && streams.tryExecute(
+                        () -> {
+                            try {
+                                stream.run();
+                            } finally {
+                                freeStreams.release();
+                            }
+                        });
+    }
+
+    boolean reserveBodyBytes(int bytes) {
+        return freeBodyBytes.tryAcquire(bytes);
+    }
+
+    void releaseBodyBytes(int bytes) {
+        freeBodyBytes.release(bytes);
+    }
+}
