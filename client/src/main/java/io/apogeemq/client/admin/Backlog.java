@@ -11,6 +11,8 @@ import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.lag.CloneGroupOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.lag.GetLagRequestHeader;
+import io.apogeemq.remoting.protocol.lag.GroupSummaries;
+import io.apogeemq.remoting.protocol.lag.GroupSummary;
 import io.apogeemq.remoting.protocol.lag.Lag;
 import io.apogeemq.remoting.protocol.lag.LagReport;
 import io.apogeemq.remoting.protocol.lag.OffsetMove;
@@ -80,6 +82,36 @@ public final class Backlog {
     /** The lag on one broker; an empty group or topic stands for all. */
     public List<TopicLag> onBroker(String brokerAddress, String group, String topic) {
         return collect(List.of(brokerAddress), group, topic).topics();
+    }
+
+    /**
+     * All groups of applications on one broker, by name.
+     *
+     * @return empty if the broker has no such list, like RocketMQ's
+     */
+    public Optional<List<GroupSummary>> summaries(String brokerAddress) {
+        List<GroupSummary> all = new ArrayList<>();
+        try {
+            while (true) {
+                String after = all.isEmpty() ? "" : all.get(all.size() - 1).group();
+                var page =
+                        GroupSummaries.fromJson(
+                                ask(
+                                        "the list of groups",
+                                        brokerAddress,
+                                        RequestCode.LIST_GROUP_SUMMARIES,
+                                        new GetLagRequestHeader("", "", after, "")));
+                all.addAll(page.groups());
+                if (page.isComplete() || page.groups().isEmpty()) {
+                    return Optional.of(List.copyOf(all));
+                }
+            }
+        } catch (BrokerRefusedException e) {
+            if (e.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     private LagReport collect(List<String> addresses, String group, String topic) {

@@ -9,6 +9,7 @@ import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.RecordDecoder;
+import io.apogeemq.common.message.RecordFormatException;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Finds messages by offset id, key, tag or producer-assigned id, and looks up their status in the
@@ -40,6 +42,7 @@ import java.util.function.Predicate;
  * <p>Threads: safe for any thread; each operation waits for its response.
  */
 public final class Messages {
+    private static final int MAX_COPIES = 32; // brokers return no more for an id
     private static final Comparator<LocatedMessage> OLDEST_FIRST =
             Comparator.comparingLong(it -> it.message().storeTimestamp());
 
@@ -70,6 +73,35 @@ public final class Messages {
                         .findFirst()
                         .orElse(address);
         return new LocatedMessage(brokerName, RecordDecoder.decode(ByteBuffer.wrap(record)));
+    }
+
+    /**
+     * The message with an offset id, if a registered broker has it. Unlike {@link #at} it never
+     * connects to the address in the id, so the id may come from anyone, and from a broker that has
+     * another address by now.
+     */
+    public Optional<LocatedMessage> atRegisteredBroker(List<BrokerNode> brokers, MessageId id) {
+        List<BrokerNode> named =
+                brokers.stream().filter(it -> it.address().equals(addressOf(id))).toList();
+        MqException failure = null;
+        for (BrokerNode broker :
+                Stream.concat(named.stream(), brokers.stream()).distinct().toList()) {
+            try {
+                byte[] record = recordAt("", id, broker.address());
+                MessageExt message = RecordDecoder.decode(ByteBuffer.wrap(record));
+                if (message.offsetMsgId().equals(id.text())) {
+                    return Optional.of(new LocatedMessage(broker.brokerName(), message));
+                }
+            } catch (NotFoundException | RecordFormatException e) {
+                // No record starts there on this broker.
+            } catch (MqException e) {
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+        return Optional.empty();
     }
 
     private byte[] recordAt(String topic, MessageId id, String address) {
@@ -132,6 +164,27 @@ public final class Messages {
                 "id '" + uniqueKey + "'");
     }
 
+    /**
+     * The newest messages with a producer-assigned id in a topic of one broker, in storage order.
+     * Needs no route, so it also searches the broker's internal topics.
+     */
+    public List<LocatedMessage> byUniqueKeyOn(BrokerNode broker, String topic, String uniqueKey) {
+        var header =
+                new QueryMessageRequestHeader(
+                        topic, uniqueKey, MAX_COPIES, 0, Long.MAX_VALUE, true, "");
+        try {
+            return messagesOn(
+                            broker.brokerName(), broker.address(), header, "id '" + uniqueKey + "'")
+                    .stream()
+                    .filter(message -> hasUniqueKey(message, uniqueKey))
+                    .sorted(Comparator.comparingLong(MessageExt::physicalOffset))
+                    .map(message -> new LocatedMessage(broker.brokerName(), message))
+                    .toList();
+        } catch (NotFoundException e) {
+            return List.of();
+        }
+    }
+
     private static boolean hasUniqueKey(MessageExt message, String key) {
         return message.property(PropertyKeys.UNIQUE_KEY).filter(key::equals).isPresent();
     }
@@ -158,7 +211,7 @@ public final class Messages {
         List<String> noes = new ArrayList<>();
         for (BrokerData broker : topics.brokers(search.topic(), search.cluster())) {
             try {
-                messagesOn(broker, header, words).stream()
+                messagesOn(broker.brokerName(), Topics.addressOf(broker), header, words).stream()
                         .filter(isMeant) // Apache's index only compares hashes of keys
                         .forEach(it -> found.add(new LocatedMessage(broker.brokerName(), it)));
             } catch (NotFoundException e) {
@@ -188,9 +241,8 @@ public final class Messages {
     }
 
     private List<MessageExt> messagesOn(
-            BrokerData broker, QueryMessageRequestHeader header, String words) {
+            String brokerName, String address, QueryMessageRequestHeader header, String words) {
         String what = "the search for the " + words + " in topic '" + header.topic() + "'";
-        String address = Topics.addressOf(broker);
         try {
             return RecordDecoder.decodeAll(
                     calls.ask(
@@ -201,7 +253,7 @@ public final class Messages {
         } catch (BrokerRefusedException e) {
             if (e.code() == ResponseCode.QUERY_NOT_FOUND) {
                 throw new NotFoundException(
-                        "broker '" + broker.brokerName() + "' says '" + e.remark() + "'");
+                        "broker '" + brokerName + "' says '" + e.remark() + "'");
             }
             throw e;
         }

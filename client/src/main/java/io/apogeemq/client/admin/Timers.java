@@ -6,7 +6,10 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.send.RecallHandle;
 import io.apogeemq.remoting.protocol.send.RecallMessageRequestHeader;
 import io.apogeemq.remoting.protocol.timer.ListTimersRequestHeader;
+import io.apogeemq.remoting.protocol.timer.WaitingTimer;
 import io.apogeemq.remoting.protocol.timer.WaitingTimerList;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Operations on messages that wait for their delivery time. Threads and errors: see {@link
@@ -35,6 +38,20 @@ public final class Timers {
                                         RequestCode.LIST_TIMERS,
                                         new ListTimersRequestHeader(topic, fromSecond, most)))
                         .body());
+    }
+
+    /** Like {@link #waiting}, but asks until it has {@code most} messages, or all. */
+    public WaitingTimerList next(String brokerAddress, String topic, long fromSecond, int most) {
+        List<WaitingTimer> found = new ArrayList<>();
+        long next = fromSecond;
+        long waiting = 0;
+        while (next != WaitingTimerList.END && found.size() < most) {
+            WaitingTimerList part = waiting(brokerAddress, topic, next, most - found.size());
+            found.addAll(part.timers());
+            next = part.nextSecond();
+            waiting = part.waiting();
+        }
+        return new WaitingTimerList(waiting, found, next);
     }
 
     /** Recalls a message, so that it is not delivered. */

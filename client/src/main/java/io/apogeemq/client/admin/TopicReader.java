@@ -21,10 +21,14 @@ import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
+import io.apogeemq.remoting.protocol.topic.TopicOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -67,6 +71,14 @@ public final class TopicReader {
     /** The readable queues, sorted. */
     public List<MessageQueue> queues() {
         return queues;
+    }
+
+    /** The offsets of the readable queues on one broker, with one request. */
+    public SortedMap<MessageQueue, TopicOffset> ranges(String brokerName) {
+        String address = addressOf(new MessageQueue(topic, brokerName, 0));
+        var ranges = new TreeMap<>(new BrokerContents(calls, address).queues(topic));
+        ranges.keySet().retainAll(new HashSet<>(queues));
+        return ranges;
     }
 
     /** The minimum offset. */

@@ -5,7 +5,10 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.ResumeCheckHalfMessageRequestHeader;
 import io.apogeemq.remoting.protocol.transaction.ListTransactionsRequestHeader;
+import io.apogeemq.remoting.protocol.transaction.OpenTransaction;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Operations on transactions. Threads and errors: see {@link AdminClient}. */
 public final class Transactions {
@@ -30,6 +33,20 @@ public final class Transactions {
                                         RequestCode.LIST_TRANSACTIONS,
                                         new ListTransactionsRequestHeader(queueOffset, most)))
                         .body());
+    }
+
+    /** Like {@link #open}, but asks until it has {@code most} transactions, or all. */
+    public OpenTransactionList oldest(String brokerAddress, long queueOffset, int most) {
+        List<OpenTransaction> found = new ArrayList<>();
+        long next = queueOffset;
+        int open = 0;
+        while (next != OpenTransactionList.END && found.size() < most) {
+            OpenTransactionList part = open(brokerAddress, next, most - found.size());
+            found.addAll(part.transactions());
+            next = part.nextOffset();
+            open = part.open();
+        }
+        return new OpenTransactionList(open, found, next);
     }
 
     /**
