@@ -2,11 +2,14 @@ package io.apogeemq.admin.message;
 
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.admin.output.TimeText;
+import io.apogeemq.client.admin.LocatedMessage;
+import io.apogeemq.client.compress.BodyCodec;
 import io.apogeemq.client.trace.TraceRecord;
 import io.apogeemq.client.trace.TraceRecord.Consumed;
 import io.apogeemq.client.trace.TraceRecord.Delivered;
 import io.apogeemq.client.trace.TraceRecord.Sent;
 import io.apogeemq.client.trace.TraceRecord.TransactionEnded;
+import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import java.io.PrintStream;
@@ -21,9 +24,9 @@ import java.util.Map;
  *
  * <p>The text has the columns of RocketMQ's tool, and a table of its own for transactions.
  *
- * <p>Threads: confined to the main thread.
+ * <p>Threads: confined to one.
  */
-final class MessageTrace implements JsonBody {
+public final class MessageTrace implements JsonBody {
     private final String messageId;
     private final List<Send> sends = new ArrayList<>();
     private final List<TransactionEnd> transactionEnds = new ArrayList<>();
@@ -31,6 +34,20 @@ final class MessageTrace implements JsonBody {
 
     MessageTrace(String messageId) {
         this.messageId = messageId;
+    }
+
+    /** What these messages of a trace topic say about the message with a producer-assigned id. */
+    public static MessageTrace of(String messageId, List<LocatedMessage> written) {
+        var trace = new MessageTrace(messageId);
+        for (LocatedMessage located : written) {
+            MessageExt message = located.message();
+            byte[] body =
+                    BodyCodec.plainBody(
+                            message.sysFlag(), message.body(), BodyCodec.DEFAULT_MAX_BYTES);
+            String clientHost = message.bornHost().getAddress().getHostAddress();
+            TraceRecord.decodeAll(body).forEach(step -> trace.add(step, clientHost));
+        }
+        return trace;
     }
 
     /**
@@ -53,12 +70,46 @@ final class MessageTrace implements JsonBody {
         }
     }
 
+    /**
+     * One thing that a client did.
+     *
+     * @param kind {@code send}, {@code transaction} or {@code delivery}
+     * @param costMillis negative if unknown
+     * @param status {@code success}, {@code failed} or {@code running}; of a transaction its state
+     */
+    public record Step(
+            String kind,
+            long timeMillis,
+            String group,
+            String clientHost,
+            long costMillis,
+            String status) {}
+
+    /** All steps, by time. */
+    public List<Step> steps() {
+        List<Step> steps = new ArrayList<>();
+        sends.forEach(it -> steps.add(it.step()));
+        transactionEnds.forEach(it -> steps.add(it.step()));
+        deliveries.values().forEach(it -> steps.add(it.step()));
+        return sorted(steps, Comparator.comparingLong(Step::timeMillis));
+    }
+
     boolean isEmpty() {
         return sends.isEmpty() && transactionEnds.isEmpty() && deliveries.isEmpty();
     }
 
     /** An attempt to send the message. */
     private record Send(String clientHost, Sent sent) implements JsonBody {
+        Step step() {
+            return new Step(
+                    "send",
+                    sent.timeMillis(),
+                    sent.group(),
+                    clientHost,
+                    sent.costMillis(),
+                    status());
+        }
+
         String status() {
             return sent.success() ? "success" : "failed";
         }
@@ -82,6 +133,11 @@ final class MessageTrace implements JsonBody {
 
     /** A commit or rollback, or an answer that the outcome is not known yet. */
     private record TransactionEnd(String clientHost, TransactionEnded end) implements JsonBody {
+        Step step() {
+            return new Step(
+                    "transaction", end.timeMillis(), end.group(), clientHost, -1, end.state());
+        }
+
         @Override
         public void write(JsonOut out) {
             out.beginObject()
@@ -154,6 +210,10 @@ final class MessageTrace implements JsonBody {
                 return "running";
             }
             return result.equals(TraceRecord.Result.SUCCESS.name()) ? "success" : "failed";
+        }
+
+        Step step() {
+            return new Step("delivery", timeMillis, group, clientHost, costMillis, status());
         }
 
         String cost() {

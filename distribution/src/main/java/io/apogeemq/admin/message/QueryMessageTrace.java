@@ -8,11 +8,7 @@ import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.client.admin.KeyMatches;
 import io.apogeemq.client.admin.KeySearch;
-import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.admin.NotFoundException;
-import io.apogeemq.client.compress.BodyCodec;
-import io.apogeemq.client.trace.TraceRecord;
-import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.TopicName;
 import java.util.List;
 import java.util.Optional;
@@ -64,10 +60,7 @@ public final class QueryMessageTrace {
                         arguments.intOr("maxNum", DEFAULT_MESSAGES, 1, Integer.MAX_VALUE),
                         TimeOptions.millis(arguments, "beginTimestamp").orElse(0),
                         TimeOptions.millis(arguments, "endTimestamp").orElse(Long.MAX_VALUE));
-        MessageTrace trace = new MessageTrace(id);
-        for (LocatedMessage located : written(call, search, id).messages()) {
-            addAll(trace, located.message());
-        }
+        MessageTrace trace = MessageTrace.of(id, written(call, search, id).messages());
         if (trace.isEmpty()) {
             throw new CommandFailed(
                     "topic '"
@@ -88,15 +81,6 @@ public final class QueryMessageTrace {
         } catch (NotFoundException e) {
             throw new CommandFailed(
                     e.getMessage() + "; clients write traces only if this is switched on");
-        }
-    }
-
-    private static void addAll(MessageTrace trace, MessageExt message) {
-        byte[] body =
-                BodyCodec.plainBody(message.sysFlag(), message.body(), BodyCodec.DEFAULT_MAX_BYTES);
-        String clientHost = message.bornHost().getAddress().getHostAddress();
-        for (TraceRecord step : TraceRecord.decodeAll(body)) {
-            trace.add(step, clientHost);
         }
     }
 }

@@ -10,7 +10,6 @@ import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.remoting.protocol.timer.WaitingTimer;
 import io.apogeemq.remoting.protocol.timer.WaitingTimerList;
 import java.io.PrintStream;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -50,25 +49,13 @@ public final class TimerList {
         String topic = call.arguments().text("topic").orElse("");
         Targets targets = Targets.of(call);
         Map<String, WaitingTimerList> results = new TreeMap<>();
-        targets.each(address -> results.put(address, read(call, address, topic, most)));
+        targets.each(
+                address ->
+                        results.put(address, call.admin().timers().next(address, topic, 0, most)));
         call.answer(
                 json -> json.beginObject().objectsByName("brokers", results).endObject(),
                 out -> print(out, results));
         targets.requireAll();
-    }
-
-    private static WaitingTimerList read(Invocation call, String address, String topic, int most) {
-        List<WaitingTimer> found = new ArrayList<>();
-        long next = 0;
-        long waiting = 0;
-        while (next != WaitingTimerList.END && found.size() < most) {
-            WaitingTimerList part =
-                    call.admin().timers().waiting(address, topic, next, most - found.size());
-            found.addAll(part.timers());
-            next = part.nextSecond();
-            waiting = part.waiting();
-        }
-        return new WaitingTimerList(waiting, found, next);
     }
 
     private static void print(PrintStream out, Map<String, WaitingTimerList> results) {

@@ -9,7 +9,6 @@ import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.remoting.protocol.transaction.OpenTransaction;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
 import java.io.PrintStream;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -48,25 +47,13 @@ public final class TransactionList {
         int most = call.arguments().intOr("maxNum", DEFAULT_MOST, 1, MOST);
         Targets targets = Targets.of(call);
         Map<String, OpenTransactionList> results = new TreeMap<>();
-        targets.each(address -> results.put(address, read(call, address, most)));
+        targets.each(
+                address ->
+                        results.put(address, call.admin().transactions().oldest(address, 0, most)));
         call.answer(
                 json -> json.beginObject().objectsByName("brokers", results).endObject(),
                 out -> print(out, results));
         targets.requireAll();
-    }
-
-    private static OpenTransactionList read(Invocation call, String address, int most) {
-        List<OpenTransaction> found = new ArrayList<>();
-        long next = 0;
-        int open = 0;
-        while (next != OpenTransactionList.END && found.size() < most) {
-            OpenTransactionList part =
-                    call.admin().transactions().open(address, next, most - found.size());
-            found.addAll(part.transactions());
-            next = part.nextOffset();
-            open = part.open();
-        }
-        return new OpenTransactionList(open, found, next);
     }
 
     private static void print(PrintStream out, Map<String, OpenTransactionList> results) {
