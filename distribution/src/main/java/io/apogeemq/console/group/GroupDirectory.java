@@ -1,0 +1,104 @@
+package io.apogeemq.console.group;
+
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.protocol.lag.GroupSummary;
+import io.apogeemq.remoting.protocol.lag.GroupSummary.Letters;
+import io.apogeemq.remoting.protocol.lag.Lag;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * All groups of a cluster, read with a few requests to each broker.
+ *
+ * @param groups by name
+ * @param problems why brokers are missing
+ */
+public record GroupDirectory(List<GroupSummary> groups, List<String> problems) {
+    public GroupDirectory {
+        groups = List.copyOf(groups);
+        problems = List.copyOf(problems);
+    }
+
+    /** Asks the master of each broker name, or else its first slave. */
+    public static GroupDirectory read(AdminClient admin) {
+        SortedMap<String, GroupSummary> all = new TreeMap<>();
+        List<String> problems = new ArrayList<>();
+        Set<String> asked = new HashSet<>();
+        boolean lacksDeadLetters = false;
+        for (BrokerNode broker : admin.cluster().brokers()) {
+            if (!asked.add(broker.brokerName())) {
+                continue;
+            }
+            try {
+                var rows = admin.backlog().summaries(broker.address());
+                lacksDeadLetters |= rows.isEmpty();
+                rows.orElseGet(() -> fromOffsets(admin, broker.address()))
+                        .forEach(row -> all.merge(row.group(), row, GroupSummary::plus));
+            } catch (MqException e) {
+                problems.add(e.getMessage());
+            }
+        }
+        if (lacksDeadLetters) {
+            try {
+                countDeadLetters(admin, all);
+            } catch (MqException e) {
+                problems.add(e.getMessage());
+            }
+        }
+        return new GroupDirectory(List.copyOf(all.values()), problems);
+    }
+
+    /** RocketMQ's brokers tell the members only group by group, so they stay unknown. */
+    private static List<GroupSummary> fromOffsets(AdminClient admin, String address) {
+        Map<String, List<TopicLag>> lags =
+                admin.backlog().onBroker(address).stream()
+                        .collect(Collectors.groupingBy(TopicLag::group));
+        return admin.cluster().contents(address).groups().keySet().stream()
+                .filter(group -> !GroupName.isSystem(group))
+                .map(group -> fromOffsets(group, lags.getOrDefault(group, List.of())))
+                .toList();
+    }
+
+    private static GroupSummary fromOffsets(String group, List<TopicLag> lags) {
+        return new GroupSummary(
+                group,
+                lags.stream().map(TopicLag::topic).filter(it -> !TopicName.isRetry(it)).toList(),
+                Lag.sum(lags.stream().map(TopicLag::lag)),
+                OptionalLong.empty(),
+                0,
+                false,
+                false,
+                Letters.NONE);
+    }
+
+    private static void countDeadLetters(AdminClient admin, Map<String, GroupSummary> all) {
+        for (var count : admin.deadLetters().groups()) {
+            GroupSummary row =
+                    all.getOrDefault(count.group(), fromOffsets(count.group(), List.of()));
+            all.put(
+                    count.group(),
+                    new GroupSummary(
+                            row.group(),
+                            row.topics(),
+                            row.lag(),
+                            row.members(),
+                            row.consumeTps(),
+                            row.isPaused(),
+                            row.isBroadcasting(),
+                            new Letters(
+                                    count.messages(), count.oldestMillis(), count.newestMillis())));
+        }
+    }
+}
