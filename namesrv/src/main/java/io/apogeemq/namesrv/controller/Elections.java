@@ -186,30 +186,42 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
         return candidates.best(allowsUnclean.getAsBoolean());
     }
 
+    /** Marks the election as running until it is decided or has failed. */
+    private CompletableFuture<Answer> run(
+            BrokerGroup known, Function<Candidates, ElectMaster> plan) {
+        String brokerName = known.name();
+        begin(brokerName);
+        CompletableFuture<Answer> election;
+        try {
+            election = submit(known, plan);
+        } catch (RuntimeException e) {
+            end(brokerName);
+            throw e;
+        }
+        return election.whenComplete(
+                (answer, failure) -> {
+                    end(brokerName);
+                    if (failure == null) {
+                        logResult(brokerName, answer);
+                    }
+                });
+    }
+
     /**
      * Submits an election only if it succeeds in the state that its candidates were taken from. A
      * master counts as a live member even if nothing is known of it: an election that the log orders
      * behind its next registration would elect it, whatever its store lacks.
      */
-    private CompletableFuture<Answer> run(
+    private CompletableFuture<Answer> submit(
             BrokerGroup known, Function<Candidates, ElectMaster> plan) {
-        String brokerName = known.name();
-        begin(brokerName);
         ControllerState state = raft.state();
-        Candidates candidates = candidates(state.group(brokerName).orElse(known));
+        Candidates candidates = candidates(state.group(known.name()).orElse(known));
         ElectMaster election = plan.apply(candidates);
         Answer expected = state.apply(election).answer();
         return (expected.isSuccess()
                         ? raft.submit(election)
                         : CompletableFuture.completedFuture(expected))
-                .thenApply(candidates::explain)
-                .whenComplete(
-                        (answer, failure) -> {
-                            end(brokerName);
-                            if (failure == null) {
-                                logResult(brokerName, answer);
-                            }
-                        });
+                .thenApply(candidates::explain);
     }
 
     /** A refusal has not passed the log, so it counts only if this controller still leads. */

@@ -2,6 +2,7 @@ package io.apogeemq.namesrv.controller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.apogeemq.namesrv.FakeConnection;
 import io.apogeemq.namesrv.controller.model.Answer;
@@ -39,6 +40,7 @@ class ElectionsTest {
     private final Machine machine = Machine.of(loops);
     private final Heartbeats heartbeats = new Heartbeats(machine.clock());
     private final List<Runnable> uncommitted = new ArrayList<>();
+    private boolean isClosed;
     private ControllerState state =
             ControllerState.read(WireJson.file(SNAPSHOT.getBytes(StandardCharsets.UTF_8)));
     private final Elections elections =
@@ -66,6 +68,16 @@ class ElectionsTest {
         assertNotElectedBy(elections.elect(group(), 1));
     }
 
+    @Test
+    void anElectionThatCannotBeginIsNotLeftRunning() {
+        BrokerGroup group = group();
+        isClosed = true;
+
+        assertThrows(IllegalStateException.class, () -> elections.electBest(group));
+
+        assertFalse(elections.isRunning("a"));
+    }
+
     private void assertNotElectedBy(CompletableFuture<Answer> election) {
         uncommitted.forEach(Runnable::run);
 
@@ -76,6 +88,13 @@ class ElectionsTest {
 
     private BrokerGroup group() {
         return state.group("a").orElseThrow();
+    }
+
+    private ControllerState state() {
+        if (isClosed) {
+            throw new IllegalStateException("the controller is closed");
+        }
+        return state;
     }
 
     private CompletableFuture<Answer> submit(Command command) {
@@ -97,7 +116,7 @@ class ElectionsTest {
                         new Class<?>[] {Consensus.class},
                         (proxy, method, arguments) ->
                                 switch (method.getName()) {
-                                    case "state" -> state;
+                                    case "state" -> state();
                                     case "confirmedState" ->
                                             CompletableFuture.completedFuture(state);
                                     case "submit" -> submit((Command) arguments[0]);
