@@ -16,6 +16,8 @@ import io.apogeemq.admin.cluster.StoreVerify;
 import io.apogeemq.admin.cluster.UpdateBrokerConfig;
 import io.apogeemq.admin.divert.ListCopyJobs;
 import io.apogeemq.admin.divert.TopicDivert;
+import io.apogeemq.admin.doctor.DoctorCommand;
+import io.apogeemq.admin.explain.ExplainConsumer;
 import io.apogeemq.admin.flow.PauseGroup;
 import io.apogeemq.admin.flow.QuotaList;
 import io.apogeemq.admin.flow.UpdateQuota;
@@ -78,6 +80,7 @@ final class CommandTable {
                         UpdateSubGroup.command(),
                         DeleteSubGroup.command(),
                         ConsumerProgress.command(),
+                        ExplainConsumer.command(),
                         ConsumerConnections.command(),
                         ProducerConnections.command(),
                         GetConsumerConfig.command(),
@@ -86,6 +89,7 @@ final class CommandTable {
                         SkipAccumulated.command(),
                         CloneGroupOffset.command(),
                         ClusterList.command(),
+                        DoctorCommand.command(),
                         BrokerStatus.command(),
                         HaStatusCommand.command(),
                         InSyncSets.command(),

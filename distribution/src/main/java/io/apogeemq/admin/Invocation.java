@@ -33,6 +33,7 @@ public final class Invocation implements AutoCloseable {
     private final PrintStream out;
     private final PrintStream err;
     private AdminClient admin; // null until first used
+    private int exitCode;
 
     Invocation(
             Arguments arguments,
@@ -135,6 +136,15 @@ public final class Invocation implements AutoCloseable {
             }
             pause = Math.min(MAX_PAUSE_NANOS, pause * 2);
         }
+    }
+
+    /** Sets the exit code of a command that did its work, and whose result scripts branch on. */
+    public void exitWith(int code) {
+        exitCode = code;
+    }
+
+    int exitCode() {
+        return exitCode;
     }
 
     @Override

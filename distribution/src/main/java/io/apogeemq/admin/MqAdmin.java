@@ -94,7 +94,7 @@ public final class MqAdmin {
         boolean isVerbose = words.contains("--verbose");
         try (Invocation call = read(options, words)) {
             command.action().accept(call);
-            return DONE;
+            return call.exitCode();
         } catch (UsageProblem e) {
             complain(command.name() + ": " + e.getMessage());
             complain("see 'mqadmin help " + command.name() + "'");

@@ -32,7 +32,8 @@ class CommandReferenceTest {
 
                         Every command takes `-n/--namesrvAddr` (or the environment variable `NAMESRV_ADDR`) and `--output json`,
                         which prints one JSON object in one line. The exit code is 0 when everything was done, 1 when not, 2
-                        when the command line is wrong; the reason is on standard error.
+                        when the command line is wrong; the reason is on standard error. `doctor` and `explainConsumer` exit with 3, 4
+                        or 5 by what they find.
                         """);
         for (Subject subject : Subject.values()) {
             expected.append("\n## ").append(subject.title()).append("\n\n");

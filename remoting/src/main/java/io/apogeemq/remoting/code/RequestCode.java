@@ -596,6 +596,12 @@ public final class RequestCode {
     /** Admin tool to master: what still arrives or waits, for a topic or for all. */
     public static final int GET_PENDING_WORK = 30_072;
 
+    /** Admin tool to broker: members and locks of a group, and what holds its reads back. */
+    public static final int INSPECT_GROUP = 30_085;
+
+    /** Admin tool to broker: its clock, its disk, and the groups that are in trouble. */
+    public static final int INSPECT_BROKER = 30_086;
+
     private static final Map<Integer, String> NAMES = CodeNames.of(RequestCode.class);
 
     private RequestCode() {}
