@@ -5,6 +5,7 @@ import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CONSUME_STATS;
 import static io.apogeemq.remoting.code.RequestCode.GET_CONSUME_STATS;
 import static io.apogeemq.remoting.code.RequestCode.GET_LAG;
+import static io.apogeemq.remoting.code.RequestCode.LIST_GROUP_SUMMARIES;
 
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.delay.WaitingRetries;
@@ -53,6 +54,11 @@ public final class LagFeature {
         host.serve(GET_LAG, requests::lag, ADMIN, ANY_ROLE);
         host.serve(GET_CONSUME_STATS, requests::consumeStats, ADMIN, ANY_ROLE);
         host.serve(GET_BROKER_CONSUME_STATS, requests::consumeStatsOfAll, ADMIN, ANY_ROLE);
+
+        var summaries =
+                new GroupSummaryRequests(
+                        calculator, groups, topics.configs(), host.store(), stats.counters());
+        host.serve(LIST_GROUP_SUMMARIES, summaries::list, ADMIN, ANY_ROLE);
     }
 
     private static void countWhileWatched(FeatureHost host, WaitingRetries retries) {

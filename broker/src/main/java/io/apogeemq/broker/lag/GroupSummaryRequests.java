@@ -1,0 +1,128 @@
+package io.apogeemq.broker.lag;
+
+import io.apogeemq.broker.group.ConsumerGroup;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.stats.BrokerStats;
+import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.lag.GetLagRequestHeader;
+import io.apogeemq.remoting.protocol.lag.GroupSummaries;
+import io.apogeemq.remoting.protocol.lag.GroupSummary;
+import io.apogeemq.remoting.protocol.lag.GroupSummary.Letters;
+import io.apogeemq.remoting.protocol.lag.Lag;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.store.MessageReads;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * LIST_GROUP_SUMMARIES (30095): a row for each group of applications, so that a list of thousands
+ * needs no request for each.
+ *
+ * <p>Threads: the admin executor.
+ */
+final class GroupSummaryRequests {
+    /** Groups and their topics in one answer. */
+    private static final int NAMES_PER_PAGE = 4_000;
+
+    private final LagCalculator calculator;
+    private final GroupFeature groups;
+    private final TopicConfigs topics;
+    private final MessageReads store;
+    private final BrokerStats stats;
+
+    GroupSummaryRequests(
+            LagCalculator calculator,
+            GroupFeature groups,
+            TopicConfigs topics,
+            MessageReads store,
+            BrokerStats stats) {
+        this.calculator = calculator;
+        this.groups = groups;
+        this.topics = topics;
+        this.store = store;
+        this.stats = stats;
+    }
+
+    /** Handles the request. */
+    void list(RemotingCommand request, Reply reply) {
+        byte[] body = page(GetLagRequestHeader.read(request.fields()).afterGroup()).toJson();
+        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, body));
+    }
+
+    private GroupSummaries page(String afterGroup) {
+        LagCalculator.Reading reading = calculator.read();
+        List<GroupSummary> rows = new ArrayList<>();
+        int names = 0;
+        for (String group : groupNames().tailSet(afterGroup, false)) {
+            if (names >= NAMES_PER_PAGE) {
+                return new GroupSummaries(rows, false);
+            }
+            GroupSummary row = summary(reading, group);
+            rows.add(row);
+            names += 1 + row.topics().size();
+        }
+        return new GroupSummaries(rows, true);
+    }
+
+    /** Dead letters can outlast their group. */
+    private NavigableSet<String> groupNames() {
+        var names = new TreeSet<>(groups.configs().table().groups().keySet());
+        for (String topic : store.queueCounts().keySet()) {
+            if (TopicName.isDeadLetter(topic) && topics.find(topic).isPresent()) {
+                GroupName.ofRetryOrDeadLetterTopic(topic).ifPresent(names::add);
+            }
+        }
+        names.removeIf(GroupName::isSystem);
+        return names;
+    }
+
+    private GroupSummary summary(LagCalculator.Reading reading, String group) {
+        ConsumerGroup members = groups.consumers().find(group);
+        String retries = GroupName.retryTopic(group);
+        SortedSet<String> withOffsets = calculator.topicsOf(group);
+        withOffsets.add(retries); // retries wait before there is an offset
+        List<TopicLag> lags = new ArrayList<>();
+        double consumeTps = 0;
+        for (String topic : withOffsets) {
+            topics.find(topic).ifPresent(config -> lags.add(reading.of(group, config)));
+            consumeTps += stats.consumeRate(group, topic);
+        }
+        SortedSet<String> consumed = new TreeSet<>(members.subscriptions().keySet());
+        lags.forEach(lag -> consumed.add(lag.topic()));
+        consumed.remove(retries);
+        return new GroupSummary(
+                group,
+                List.copyOf(consumed),
+                Lag.sum(lags.stream().map(TopicLag::lag)),
+                OptionalLong.of(members.members().size()),
+                consumeTps,
+                lags.stream().anyMatch(TopicLag::isPaused),
+                members.isBroadcasting(),
+                deadLetters(group));
+    }
+
+    /** They are all in the first queue. */
+    private Letters deadLetters(String group) {
+        String topic = GroupName.deadLetterTopic(group);
+        if (topics.find(topic).isEmpty()) {
+            return Letters.NONE;
+        }
+        long begin = store.minOffset(topic, 0);
+        long end = store.maxOffset(topic, 0);
+        return begin >= end
+                ? Letters.NONE
+                : new Letters(
+                        end - begin,
+                        store.storeTimestamp(topic, 0, begin),
+                        store.storeTimestamp(topic, 0, end - 1));
+    }
+}
