@@ -23,6 +23,8 @@
         <failover.rounds>1</failover.rounds>
         <!-- Whether GrowthIT runs. -->
         <growth.live>false</growth.live>
+        <!-- Whether DeploymentIT runs. It needs Helm, Docker Compose and systemd-analyze. -->
+        <deployment.tools>false</deployment.tools>
         <!-- How often KilledMasterIT and CopyIT kill a broker. -->
         <dedup.kills>2</dedup.kills>
         <copy.kills>2</copy.kills>
@@ -68,6 +70,17 @@
         <dependency>
             <groupId>io.prometheus</groupId>
             <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
+            <exclusions>
+                <!-- They take exemplars from OpenTelemetry, which the servers don't have. -->
+                <exclusion>
+                    <groupId>io.prometheus</groupId>
+                    <artifactId>prometheus-metrics-tracer-otel</artifactId>
+                </exclusion>
+                <exclusion>
+                    <groupId>io.prometheus</groupId>
+                    <artifactId>prometheus-metrics-tracer-otel-agent</artifactId>
+                </exclusion>
+            </exclusions>
         </dependency>
         <dependency>
             <groupId>gg.jte</groupId>
@@ -218,9 +231,67 @@
                 </executions>
             </plugin>
             <plugin>
+                <!-- The archive's notices and SBOM. A library with a licence that is not listed fails the build. -->
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>license-maven-plugin</artifactId>
+                <version>2.7.0</version>
+                <configuration>
+                    <force>true</force>
+                    <outputDirectory>${project.build.directory}/notices</outputDirectory>
+                    <includedScopes>compile,runtime</includedScopes>
+                    <excludedGroups>io\.apogeemq</excludedGroups>
+                    <failOnMissing>true</failOnMissing>
+                    <failOnBlacklist>true</failOnBlacklist>
+                    <includedLicenses>Apache-2.0|MIT|0BSD|BSD-2-Clause|CC0-1.0|EPL-2.0|LGPL-2.1-only</includedLicenses>
+                    <!-- An SPDX id, then the names that poms have for it. -->
+                    <licenseMerges>
+                        <licenseMerge>Apache-2.0|Apache License, Version 2.0|The Apache Software License, Version 2.0|Apache 2|The Apache License, Version 2.0</licenseMerge>
+                        <licenseMerge>BSD-2-Clause|BSD 2-Clause License</licenseMerge>
+                        <licenseMerge>CC0-1.0|Public Domain, per Creative Commons CC0</licenseMerge>
+                    </licenseMerges>
+                </configuration>
+                <executions>
+                    <execution>
+                        <id>notices</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>add-third-party</goal>
+                        </goals>
+                        <configuration>
+                            <fileTemplate>${project.basedir}/src/main/notices/THIRD-PARTY.ftl</fileTemplate>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>sbom</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>add-third-party</goal>
+                        </goals>
+                        <configuration>
+                            <fileTemplate>${project.basedir}/src/main/notices/sbom.ftl</fileTemplate>
+                            <thirdPartyFilename>sbom.cdx.json</thirdPartyFilename>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-assembly-plugin</artifactId>
                 <executions>
+                    <execution>
+                        <id>trim-ratis</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>single</goal>
+                        </goals>
+                        <configuration>
+                            <finalName>ratis-thirdparty-misc</finalName>
+                            <attach>false</attach>
+                            <descriptors>
+                                <descriptor>src/main/assembly/ratis-thirdparty.xml</descriptor>
+                            </descriptors>
+                        </configuration>
+                    </execution>
                     <execution>
                         <id>archive</id>
                         <phase>package</phase>
@@ -277,6 +348,7 @@
                                 <manyBrokers.full>${manyBrokers.full}</manyBrokers.full>
                                 <failover.rounds>${failover.rounds}</failover.rounds>
                                 <growth.live>${growth.live}</growth.live>
+                                <deployment.tools>${deployment.tools}</deployment.tools>
                                 <dedup.kills>${dedup.kills}</dedup.kills>
                                 <copy.kills>${copy.kills}</copy.kills>
                                 <soak.minutes>${soak.minutes}</soak.minutes>
@@ -303,6 +375,7 @@
                 <manyBrokers.full>true</manyBrokers.full>
                 <failover.rounds>10</failover.rounds>
                 <growth.live>true</growth.live>
+                <deployment.tools>true</deployment.tools>
                 <dedup.kills>20</dedup.kills>
                 <copy.kills>20</copy.kills>
                 <soak.minutes>60</soak.minutes>

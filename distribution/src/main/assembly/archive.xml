@@ -44,7 +44,32 @@
             </includes>
             <fileMode>0644</fileMode>
         </fileSet>
+        <fileSet>
+            <directory>deploy</directory>
+            <outputDirectory>deploy</outputDirectory>
+            <fileMode>0644</fileMode>
+        </fileSet>
     </fileSets>
+    <files>
+        <file>
+            <source>LICENSE</source>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
+            <source>${project.build.directory}/notices/THIRD-PARTY.txt</source>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
+            <source>${project.build.directory}/notices/sbom.cdx.json</source>
+            <filtered>true</filtered>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
+            <source>${project.build.directory}/ratis-thirdparty-misc-trimmed.jar</source>
+            <outputDirectory>lib/controller</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+    </files>
     <dependencySets>
         <dependencySet>
             <outputDirectory>lib</outputDirectory>
@@ -60,6 +85,9 @@
             <includes>
                 <include>org.apache.ratis:*</include>
             </includes>
+            <excludes>
+                <exclude>org.apache.ratis:ratis-thirdparty-misc</exclude>
+            </excludes>
         </dependencySet>
     </dependencySets>
 </assembly>
