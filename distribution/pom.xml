@@ -98,6 +98,12 @@
             <version>${uplot.version}</version>
         </dependency>
         <dependency>
+            <!-- Quoting and escaping in the console's exports. -->
+            <groupId>de.siegmar</groupId>
+            <artifactId>fastcsv</artifactId>
+            <version>4.4.0</version>
+        </dependency>
+        <dependency>
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-api</artifactId>
         </dependency>
