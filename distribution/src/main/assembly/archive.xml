@@ -15,8 +15,7 @@
             <fileMode>0755</fileMode>
             <excludes>
                 <exclude>run-tests</exclude>
-                <exclude>check-scripts</exclude>
-                <exclude>check-tools</exclude>
+                <exclude>check-*</exclude>
                 <exclude>compare-with-apache</exclude>
                 <exclude>compare-with-kafka</exclude>
                 <exclude>compare-peaks</exclude>
