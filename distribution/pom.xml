@@ -252,6 +252,7 @@
                     <!-- An SPDX id, then the names that poms have for it. -->
                     <licenseMerges>
                         <licenseMerge>Apache-2.0|Apache License, Version 2.0|The Apache Software License, Version 2.0|Apache 2|The Apache License, Version 2.0</licenseMerge>
+                        <licenseMerge>MIT|MIT License|The MIT License</licenseMerge>
                         <licenseMerge>BSD-2-Clause|BSD 2-Clause License</licenseMerge>
                         <licenseMerge>CC0-1.0|Public Domain, per Creative Commons CC0</licenseMerge>
                     </licenseMerges>
