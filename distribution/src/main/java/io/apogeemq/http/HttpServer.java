@@ -6,6 +6,7 @@ import io.apogeemq.remoting.transport.EventLoops;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
@@ -31,6 +32,7 @@ public final class HttpServer implements AutoCloseable {
     private final Semaphore freeBodyBytes;
     private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
     private volatile Channel listening;
+    private volatile InetSocketAddress bound;
     private volatile boolean closed;
 
     /** Its threads are named after {@code name}. */
@@ -58,7 +60,7 @@ public final class HttpServer implements AutoCloseable {
         if (address.isUnresolved()) {
             throw new HttpPortUnavailable(host, port, "unknown host", null);
         }
-        ChannelFuture bound =
+        ChannelFuture binding =
                 Channels.listener(loops)
                         .childHandler(
                                 new ChannelInitializer<>() {
@@ -69,15 +71,22 @@ public final class HttpServer implements AutoCloseable {
                                 })
                         .bind(address)
                         .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new HttpPortUnavailable(host, port, bound.cause().getMessage(), bound.cause());
+        if (!binding.isSuccess()) {
+            throw new HttpPortUnavailable(
+                    host, port, binding.cause().getMessage(), binding.cause());
         }
-        listening = bound.channel();
+        listening = binding.channel();
+        bound = (InetSocketAddress) listening.localAddress();
     }
 
     /** The port of a started server; the actual one if 0 was asked for. */
     public int port() {
-        return ((InetSocketAddress) listening.localAddress()).getPort();
+        return bound.getPort();
+    }
+
+    /** The address on which a started server listens. */
+    public InetAddress address() {
+        return bound.getAddress();
     }
 
     /** Stops listening, ends connections and streams, and waits for the handlers. */

@@ -59,6 +59,11 @@ public final class Request {
         return value;
     }
 
+    /** All parameters of the path, decoded. */
+    public Map<String, String> pathParameters() {
+        return pathParameters;
+    }
+
     /** Parses the query. */
     public Parameters query() {
         int start = target.indexOf('?');
@@ -116,6 +121,6 @@ public final class Request {
     }
 
     Request withPathParameters(Map<String, String> parameters) {
-        return new Request(method, target, headers, body, peer, parameters);
+        return new Request(method, target, headers, body, peer, Map.copyOf(parameters));
     }
 }

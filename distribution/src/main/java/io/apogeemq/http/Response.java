@@ -4,9 +4,11 @@ import io.apogeemq.remoting.json.JsonBody;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
 
 /** The answer to a request: bytes, a streamed body, or server-sent events. Immutable. */
 public final class Response {
@@ -99,6 +101,24 @@ public final class Response {
         Map<String, String> more = new LinkedHashMap<>(headers);
         more.put(name, value);
         return new Response(status, more, body);
+    }
+
+    /** A copy whose streamed body, if it has one, fails with the errors that this function chooses. */
+    public Response withStreamErrors(Function<RuntimeException, HttpError> translate) {
+        if (!(body instanceof Streamed streamed)) {
+            return this;
+        }
+        BodyWriter translated =
+                out -> {
+                    try {
+                        streamed.writer().writeTo(out);
+                    } catch (UncheckedIOException peerIsGone) {
+                        throw peerIsGone.getCause();
+                    } catch (RuntimeException e) {
+                        throw translate.apply(e);
+                    }
+                };
+        return new Response(status, headers, new Streamed(translated));
     }
 
     /** The HTTP status. */

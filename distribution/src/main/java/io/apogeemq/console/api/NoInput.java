@@ -1,0 +1,4 @@
+package io.apogeemq.console.api;
+
+/** The input of what takes none. */
+public record NoInput() {}

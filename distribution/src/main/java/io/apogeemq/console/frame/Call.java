@@ -1,0 +1,54 @@
+package io.apogeemq.console.frame;
+
+import gg.jte.TemplateEngine;
+import gg.jte.output.StringOutput;
+import io.apogeemq.http.Request;
+import io.apogeemq.http.Response;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+
+/** One request to a view or an action. Threads: one at a time. */
+public final class Call {
+    private final TemplateEngine templates;
+    private final Request request;
+    private final Ui ui;
+
+    Call(TemplateEngine templates, Request request, Ui ui) {
+        this.templates = templates;
+        this.request = request;
+        this.ui = ui;
+    }
+
+    public Request request() {
+        return request;
+    }
+
+    public Ui ui() {
+        return ui;
+    }
+
+    public Policy policy() {
+        return ui.policy();
+    }
+
+    /** Renders a template that takes {@code ui} and {@code view}. */
+    public String fragment(String template, Object view) {
+        return render(template, Map.of("ui", ui, "view", view));
+    }
+
+    Response page(int status, String template, Object input, Object view) {
+        String html = render(template, Map.of("ui", ui, "input", input, "view", view));
+        return Response.bytes(
+                status, "text/html; charset=utf-8", html.getBytes(StandardCharsets.UTF_8));
+    }
+
+    boolean isFromHtmx() {
+        return request.header("HX-Request").isPresent();
+    }
+
+    private String render(String template, Map<String, Object> parameters) {
+        var html = new StringOutput();
+        templates.render(template, parameters, html);
+        return html.toString();
+    }
+}

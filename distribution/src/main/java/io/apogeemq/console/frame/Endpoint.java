@@ -1,0 +1,86 @@
+package io.apogeemq.console.frame;
+
+import io.apogeemq.console.api.Inputs;
+import io.apogeemq.console.api.OpenApi;
+import io.apogeemq.console.api.Operation;
+import io.apogeemq.console.api.RecordJson;
+import io.apogeemq.http.Response;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/**
+ * A view or an action, and the forms in which it is served. Each method adds one route.
+ *
+ * @param <I> the record that is filled from the request
+ * @param <O> the record that is shown
+ */
+public final class Endpoint<I, O> {
+    private static final String JSON = "application/json";
+
+    private final Site site;
+    private final String method;
+    private final String path;
+    private final Class<I> input;
+    private final Class<O> output;
+    private final BiFunction<Call, I, O> work;
+
+    Endpoint(
+            Site site,
+            String method,
+            String path,
+            Class<I> input,
+            Class<O> output,
+            BiFunction<Call, I, O> work) {
+        this.site = site;
+        this.method = method;
+        this.path = path;
+        this.input = input;
+        this.output = output;
+        this.work = work;
+    }
+
+    /** As HTML, by a template that can take {@code ui}, {@code view} and {@code input}. */
+    public Endpoint<I, O> page(String template) {
+        site.route(
+                method,
+                path,
+                call -> {
+                    I given = Inputs.read(input, call.request(), false);
+                    return call.page(200, template, given, work.apply(call, given));
+                });
+        return this;
+    }
+
+    /** As the target of a form, after which the browser goes to another page. */
+    public Endpoint<I, O> form(BiFunction<I, O, Link> next) {
+        site.route(
+                method,
+                path,
+                call -> {
+                    I given = Inputs.read(input, call.request(), false);
+                    String url = next.apply(given, work.apply(call, given)).url();
+                    return call.isFromHtmx()
+                            ? Response.empty(200).withHeader("HX-Redirect", url)
+                            : Response.redirect(url);
+                });
+        return this;
+    }
+
+    /** As JSON, at the same path below {@code /api/v1}. */
+    public Endpoint<I, O> api(String summary) {
+        return api(path, summary);
+    }
+
+    /** As JSON, at another path below {@code /api/v1}. */
+    public Endpoint<I, O> api(String apiPath, String summary) {
+        site.describe(new Operation(method, apiPath, summary, input, Optional.of(output), JSON));
+        site.route(
+                method,
+                OpenApi.PREFIX + apiPath,
+                call -> {
+                    O answer = work.apply(call, Inputs.read(input, call.request(), true));
+                    return Response.bytes(200, JSON, RecordJson.of(answer).toJson());
+                });
+        return this;
+    }
+}

@@ -1,0 +1,128 @@
+package io.apogeemq.console.frame;
+
+import io.apogeemq.http.HttpError;
+import io.apogeemq.http.Request;
+import io.apogeemq.http.Response;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Keeps other web sites from using the console through its user's browser, and decides the {@link
+ * Policy} of a request.
+ *
+ * <p>A site can point a name of its own at our address (DNS rebinding), so the Host must be an IP
+ * address or a name that we know. It can also make the browser send us requests (CSRF), but the
+ * browser then tells so in headers that no page can set. Programs like curl send none of these, and
+ * need no token.
+ *
+ * <p>Threads: immutable.
+ */
+public final class Guard {
+    private static final String CONTENT_SECURITY_POLICY =
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
+                    + " connect-src 'self'; form-action 'self'; base-uri 'none';"
+                    + " frame-ancestors 'none'";
+
+    private static final Pattern HOST = Pattern.compile("(\\[[0-9a-f:.]+]|[\\w.-]+)(:\\d{1,5})?");
+    private static final Pattern ADDRESS = Pattern.compile("\\[.*]|\\d{1,3}(\\.\\d{1,3}){3}");
+    private static final Pattern LOOPBACK =
+            Pattern.compile("localhost|\\[::1]|127(\\.\\d{1,3}){3}");
+
+    private final Policy localPolicy;
+    private final Set<String> hosts;
+
+    /**
+     * Creates the guard of one server.
+     *
+     * @param localPolicy of requests that come straight from this machine
+     * @param hosts the names under which the console is reached, besides localhost
+     */
+    public Guard(Policy localPolicy, Set<String> hosts) {
+        this.localPolicy = localPolicy;
+        this.hosts =
+                hosts.stream()
+                        .map(name -> name.toLowerCase(Locale.ROOT))
+                        .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Throws an {@link HttpError} unless the request may be handled. */
+    void check(Request request) {
+        String name = hostName(request);
+        if (!ADDRESS.matcher(name).matches()
+                && !name.equals("localhost")
+                && !hosts.contains(name)) {
+            throw new HttpError(
+                    421,
+                    "the console does not answer to the name '"
+                            + name
+                            + "'; use its IP address, or add the name to APOGEE_CONSOLE_HOSTS");
+        }
+        boolean isReading = request.method().equals("GET") || request.method().equals("HEAD");
+        if (!isOwn(request, isReading) && !(isReading && isFollowedLink(request))) {
+            throw new HttpError(403, "the console takes no requests from other web sites");
+        }
+    }
+
+    /** A proxy in front of a console on loopback makes it reachable from elsewhere. */
+    Policy policy(Request request) {
+        boolean isForwarded =
+                Stream.of("Forwarded", "X-Forwarded-For", "X-Forwarded-Host", "X-Real-IP", "Via")
+                        .anyMatch(header -> request.header(header).isPresent());
+        boolean isLocal =
+                !isForwarded
+                        && request.peer().getAddress().isLoopbackAddress()
+                        && LOOPBACK.matcher(hostName(request)).matches();
+        return isLocal ? localPolicy : Policy.PUBLIC;
+    }
+
+    /** Adds the headers by which a browser confines an answer. */
+    static Response confined(Response response) {
+        Response confined =
+                response.withHeader("Content-Security-Policy", CONTENT_SECURITY_POLICY)
+                        .withHeader("X-Content-Type-Options", "nosniff")
+                        .withHeader("Referrer-Policy", "same-origin")
+                        .withHeader("Cross-Origin-Resource-Policy", "same-origin");
+        return confined.hasHeader("Cache-Control")
+                ? confined
+                : confined.withHeader("Cache-Control", "no-store");
+    }
+
+    private static String hostName(Request request) {
+        Matcher host = HOST.matcher(host(request));
+        if (!host.matches()) {
+            throw new HttpError(400, "a request needs one valid Host header");
+        }
+        return host.group(1);
+    }
+
+    private static String host(Request request) {
+        return request.header("Host").orElse("").toLowerCase(Locale.ROOT);
+    }
+
+    private static boolean isOwn(Request request, boolean isReading) {
+        Optional<String> site = request.header("Sec-Fetch-Site");
+        if (site.isPresent() && !Set.of("same-origin", "none").contains(site.get())) {
+            return false;
+        }
+        Optional<String> origin = request.header("Origin");
+        if (origin.isPresent()) {
+            return origin.get().equalsIgnoreCase("http://" + host(request))
+                    || origin.get().equalsIgnoreCase("https://" + host(request));
+        }
+        // A browser too old for both headers can still post a form from any site, but never JSON.
+        return isReading
+                || site.isPresent()
+                || request.mediaType().equals("application/json")
+                || !request.header("User-Agent").orElse("").startsWith("Mozilla/");
+    }
+
+    /** Links from a chat or an alert must open. */
+    private static boolean isFollowedLink(Request request) {
+        return request.header("Sec-Fetch-Dest").orElse("").equals("document");
+    }
+}

@@ -1,0 +1,231 @@
+package io.apogeemq.console.frame;
+
+import gg.jte.ContentType;
+import gg.jte.TemplateEngine;
+import io.apogeemq.admin.output.IndentedJson;
+import io.apogeemq.common.concurrent.BoundedExecutor;
+import io.apogeemq.console.api.Inputs;
+import io.apogeemq.console.api.NoInput;
+import io.apogeemq.console.api.OpenApi;
+import io.apogeemq.console.api.Operation;
+import io.apogeemq.http.Handler;
+import io.apogeemq.http.HttpError;
+import io.apogeemq.http.Request;
+import io.apogeemq.http.Response;
+import io.apogeemq.http.Routes;
+import io.apogeemq.remoting.json.WireJson;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * All that the console serves. Features declare their parts here:
+ *
+ * <pre>{@code
+ * site.view("/topics", Query.class, Listing.class, this::list)
+ *         .page("topic/list.jte")
+ *         .api("List topics");
+ * }</pre>
+ *
+ * <p>Threads: filled by one thread before the first request; then safe for any thread.
+ */
+public final class Site implements Handler, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Site.class);
+    private static final int REFRESH_THREADS = 4;
+
+    private final Guard guard;
+    private final String nameServers;
+    private final Routes routes = new Routes();
+    private final List<Operation> operations = new ArrayList<>();
+    private final Texts texts = new Texts();
+    private final Assets assets = new Assets();
+    private final List<Cached<?>> caches = new ArrayList<>();
+    private final Deque<Runnable> closers = new ArrayDeque<>();
+    private final BoundedExecutor refreshes =
+            new BoundedExecutor("console-refresh", REFRESH_THREADS, 64);
+    private final TemplateEngine templates =
+            TemplateEngine.createPrecompiled(
+                    null,
+                    ContentType.Html,
+                    Site.class.getClassLoader(),
+                    "io.apogeemq.console.templates");
+
+    /** A site with nothing but the frame's own files. */
+    public Site(Guard guard, String nameServers) {
+        this.guard = guard;
+        this.nameServers = nameServers;
+        texts("frame");
+        assets.addLibrary("htmx.org", "htmx.min.js");
+        assets.addLibrary("uplot", "uPlot.iife.min.js");
+        assets.addLibrary("uplot", "uPlot.min.css");
+        List.of("logo.svg", "console.css", "console.js").forEach(assets::addOurs);
+        routes.get("/assets/{name}", request -> assets.serve(request.pathParameter("name")));
+        routes.get(
+                OpenApi.PREFIX + "/openapi.json",
+                request ->
+                        Response.bytes(
+                                200,
+                                "application/json",
+                                openApi().getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Adds the texts of an area. */
+    public void texts(String area) {
+        texts.add(area);
+    }
+
+    /** Adds a JavaScript module to every page. */
+    public void script(String name) {
+        assets.addOurs(name);
+    }
+
+    /** Adds a stylesheet to every page. */
+    public void stylesheet(String name) {
+        assets.addOurs(name);
+    }
+
+    /** Declares something to look at, with GET. It must change nothing. */
+    public <I, O> Endpoint<I, O> view(
+            String path, Class<I> input, Class<O> output, BiFunction<Call, I, O> read) {
+        return new Endpoint<>(this, "GET", path, input, output, read);
+    }
+
+    /** Declares a change, with POST. The policy must allow it; it is logged, and empties caches. */
+    public <I, O> Endpoint<I, O> action(
+            String path, Class<I> input, Class<O> output, BiFunction<Call, I, O> change) {
+        return new Endpoint<>(
+                this,
+                "POST",
+                path,
+                input,
+                output,
+                (call, given) -> {
+                    boolean isDone = false;
+                    try {
+                        O result = change.apply(call, given);
+                        isDone = true;
+                        return result;
+                    } finally {
+                        caches.forEach(Cached::forget);
+                        Request request = call.request();
+                        log.info(
+                                "console action path={} peer={} done={}",
+                                request.path(),
+                                request.peer(),
+                                isDone);
+                    }
+                });
+    }
+
+    /** Declares a download or a stream of events, with GET, below {@code /api/v1}. */
+    public <I> void stream(
+            String path,
+            Class<I> input,
+            String mediaType,
+            String summary,
+            BiFunction<Call, I, Response> open) {
+        describe(new Operation("GET", path, summary, input, Optional.empty(), mediaType));
+        route(
+                "GET",
+                OpenApi.PREFIX + path,
+                call ->
+                        open.apply(call, Inputs.read(input, call.request(), true))
+                                .withStreamErrors(failure -> Problem.of(failure).toError()));
+    }
+
+    /** Declares a value that all visitors share. */
+    public <T> Cached<T> cached(Duration maxAge, Supplier<T> read) {
+        var cached = new Cached<>(maxAge, read, refreshes);
+        caches.add(cached);
+        return cached;
+    }
+
+    /** Runs this when the console closes, in the reverse order of the calls. */
+    public void onClose(Runnable closer) {
+        closers.push(closer);
+    }
+
+    /** Every route. */
+    public List<Routes.Route> routes() {
+        return routes.list();
+    }
+
+    /** The OpenAPI document. */
+    public String openApi() {
+        return IndentedJson.of(WireJson.text(OpenApi.describe(operations))) + "\n";
+    }
+
+    @Override
+    public Response handle(Request request) {
+        try {
+            guard.check(request);
+        } catch (HttpError refusal) {
+            // No page, as even its frame tells about the cluster.
+            return Guard.confined(Response.problem(refusal.status(), refusal.getMessage()));
+        }
+        Response response;
+        try {
+            response = routes.handle(request);
+        } catch (RuntimeException e) {
+            response = failed(request, Problem.of(e));
+        }
+        return Guard.confined(Preferences.keepChoice(request, response));
+    }
+
+    @Override
+    public void close() {
+        closers.forEach(Runnable::run);
+        refreshes.close();
+    }
+
+    void route(String method, String pattern, Function<Call, Response> answer) {
+        routes.add(
+                method,
+                pattern,
+                request -> {
+                    Call call = call(request, request.query().first(Link.DONE).orElse(""));
+                    if (!method.equals("GET")) {
+                        call.policy().requireChange();
+                    }
+                    return answer.apply(call);
+                });
+    }
+
+    void describe(Operation operation) {
+        operations.add(operation);
+    }
+
+    Texts texts() {
+        return texts;
+    }
+
+    Assets assets() {
+        return assets;
+    }
+
+    String nameServers() {
+        return nameServers;
+    }
+
+    private Response failed(Request request, Problem problem) {
+        Call call = call(request, "");
+        return request.path().startsWith("/api/") || call.isFromHtmx()
+                ? Response.problem(problem.status(), problem.detail())
+                : call.page(problem.status(), "problem.jte", new NoInput(), problem);
+    }
+
+    private Call call(Request request, String doneKey) {
+        Policy policy = guard.policy(request);
+        var ui = new Ui(this, Preferences.of(request), policy, Link.of(request), doneKey);
+        return new Call(templates, request, ui);
+    }
+}

@@ -1,0 +1,182 @@
+package io.apogeemq.console.frame;
+
+import io.apogeemq.http.HttpError;
+import java.text.NumberFormat;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * What a template needs besides its view: texts and formats in the visitor's language and time
+ * zone, the page's URL, and the policy.
+ *
+ * <p>Threads: belongs to one request, and to one thread at a time.
+ */
+public final class Ui {
+    /** Stands for a value that the cluster does not tell. */
+    public static final String UNKNOWN = "–";
+
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
+    private static final DateTimeFormatter EXACT_TIME =
+            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS", Locale.ROOT);
+    private static final List<String> BYTE_UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB");
+
+    private final Site site;
+    private final Preferences preferences;
+    private final Policy policy;
+    private final Link here;
+    private final String doneKey;
+    private final NumberFormat numbers;
+
+    Ui(Site site, Preferences preferences, Policy policy, Link here, String doneKey) {
+        this.site = site;
+        this.preferences = preferences;
+        this.policy = policy;
+        this.here = here;
+        this.doneKey = doneKey;
+        this.numbers = NumberFormat.getNumberInstance(locale());
+    }
+
+    /** The text with this key. */
+    public String t(String key, Object... arguments) {
+        return site.texts().text(language(), key, arguments);
+    }
+
+    /** With thousands separated. */
+    public String number(long number) {
+        return decimal(number, 0);
+    }
+
+    /** With thousands separated, or {@link #UNKNOWN}. */
+    public String number(OptionalLong number) {
+        return number.isPresent() ? number(number.getAsLong()) : UNKNOWN;
+    }
+
+    /** A number per second, without the unit; small ones have decimals. */
+    public String rate(double perSecond) {
+        return decimal(perSecond, perSecond >= 100 ? 0 : perSecond >= 1 ? 1 : 2);
+    }
+
+    /** A share of 1 in per cent. */
+    public String percent(double ratio) {
+        return decimal(100 * ratio, 0) + "%";
+    }
+
+    /** Such as {@code 1.5 MiB}. */
+    public String bytes(long bytes) {
+        double amount = (double) bytes;
+        int unit = 0;
+        for (; amount >= 1024 && unit < BYTE_UNITS.size() - 1; unit++) {
+            amount /= 1024;
+        }
+        return decimal(amount, amount < 100 ? 1 : 0) + " " + BYTE_UNITS.get(unit);
+    }
+
+    /** In its one or two largest units, such as {@code 3 h 5 min}. */
+    public String duration(long millis) {
+        Duration time = Duration.ofMillis(Math.max(0, millis));
+        if (time.toDays() > 0) {
+            return t("time.days", time.toDays(), time.toHoursPart());
+        }
+        if (time.toHours() > 0) {
+            return t("time.hours", time.toHours(), time.toMinutesPart());
+        }
+        if (time.toMinutes() > 0) {
+            return t("time.minutes", time.toMinutes());
+        }
+        return time.toSeconds() > 0
+                ? t("time.seconds", time.toSeconds())
+                : t("time.millis", time.toMillis());
+    }
+
+    /** A duration, or {@link #UNKNOWN}. */
+    public String duration(OptionalLong millis) {
+        return millis.isPresent() ? duration(millis.getAsLong()) : UNKNOWN;
+    }
+
+    /** Date and time in the visitor's zone, to the second. */
+    public String time(long epochMillis) {
+        return TIME.format(Instant.ofEpochMilli(epochMillis).atZone(zone()));
+    }
+
+    /** Date and time in the visitor's zone, to the millisecond. */
+    public String exactTime(long epochMillis) {
+        return EXACT_TIME.format(Instant.ofEpochMilli(epochMillis).atZone(zone()));
+    }
+
+    /** Such as {@code 3 min ago} or {@code in 2 h 0 min}. */
+    public String fromNow(long epochMillis) {
+        long ahead = epochMillis - System.currentTimeMillis();
+        if (Math.abs(ahead) < 1000) {
+            return t("time.now");
+        }
+        return ahead > 0 ? t("time.in", duration(ahead)) : t("time.ago", duration(-ahead));
+    }
+
+    /**
+     * Reads a typed time, in the visitor's zone unless it names one.
+     *
+     * @throws HttpError 400 if it is none
+     */
+    public long parseTime(String typed) {
+        return TypedTime.parse(typed, System.currentTimeMillis(), zone())
+                .orElseThrow(() -> new HttpError(400, t("time.invalid", typed)));
+    }
+
+    public Language language() {
+        return preferences.language();
+    }
+
+    public Locale locale() {
+        return language().locale();
+    }
+
+    public ZoneId zone() {
+        return preferences.zone();
+    }
+
+    /** {@code light}, {@code dark}, or empty for that of the system. */
+    public String theme() {
+        return preferences.theme();
+    }
+
+    public Policy policy() {
+        return policy;
+    }
+
+    /** The URL of this page. */
+    public Link here() {
+        return here;
+    }
+
+    /** The confirmation of the action that led here. */
+    public Optional<String> done() {
+        return Optional.of("done." + doneKey).filter(site.texts()::has).map(this::t);
+    }
+
+    /** The addresses of the cluster's NameServers. */
+    public String nameServers() {
+        return site.nameServers();
+    }
+
+    /** The URL of a declared file. */
+    public String asset(String name) {
+        return site.assets().url(name);
+    }
+
+    /** The URLs of our own files with this ending. */
+    public List<String> assets(String ending) {
+        return site.assets().ours(ending);
+    }
+
+    private String decimal(Number number, int decimals) {
+        numbers.setMaximumFractionDigits(decimals);
+        return numbers.format(number);
+    }
+}

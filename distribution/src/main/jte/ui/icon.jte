@@ -1,0 +1,3 @@
+@param String name
+<%-- One of icons.jte. --%>
+<svg class="icon" aria-hidden="true"><use href="#icon-${name}"></use></svg>

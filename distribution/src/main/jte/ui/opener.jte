@@ -1,0 +1,9 @@
+@import io.apogeemq.console.frame.Ui
+@param Ui ui
+@param String dialog
+@param String text
+@param boolean danger = false
+<%-- The button that opens a dialog; absent where the console is read-only. --%>
+@if(ui.policy().mayChange())
+  <button class="button ${danger ? "danger" : "primary"}" type="button" data-open="${dialog}">${text}</button>
+@endif
