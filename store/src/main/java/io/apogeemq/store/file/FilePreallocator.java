@@ -15,6 +15,9 @@ import org.slf4j.LoggerFactory;
  * Preallocates the CommitLog in the background: zeroed blocks ahead of the write position, and the
  * next file with its first blocks before the current one is full.
  *
+ * <p>Writing zeros holds up appends to the same file, and flushing them holds up the disk. So it
+ * hurries only up to the low-water mark, and fills the rest of the window in steps with pauses.
+ *
  * <p>Threads: runs on the thread {@code preallocate}; appenders call {@link #require}, {@link
  * #prepareNext} and {@link #takeNext}. None of them holds the append lock during I/O.
  *
@@ -24,7 +27,12 @@ import org.slf4j.LoggerFactory;
 public final class FilePreallocator implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(FilePreallocator.class);
-    private static final int STEP_BYTES = 4 << 20;
+    private static final int STEP_BYTES = 2 * MappedFile.CHUNK_BYTES;
+
+    /** Larger, since each costs a commit of the file system's journal. */
+    private static final int FORCED_STEP_BYTES = 2 << 20;
+
+    private static final long PAUSE_NANOS_PER_BYTE = 100; // 10 MB a second
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The state of the log, as the preallocator needs it. */
@@ -162,7 +170,7 @@ public final class FilePreallocator implements AutoCloseable {
         }
     }
 
-    /** One bounded piece of work: at most {@link #STEP_BYTES}. */
+    /** One bounded piece of work: at most one step. Returns how long to wait. */
     private long step() throws IOException {
         MappedFile current = progress.currentFile();
         int position = (int) (progress.appendedOffset() - current.firstOffset());
@@ -171,8 +179,7 @@ public final class FilePreallocator implements AutoCloseable {
         }
         int target = (int) Math.min(fileBytes, wholeChunks((long) position + windowBytes));
         if (current.allocatedEnd() < target) {
-            prepare(current, target);
-            return 0;
+            return prepare(current, target);
         }
         MappedFile ahead = next;
         if (ahead == null) {
@@ -181,8 +188,7 @@ public final class FilePreallocator implements AutoCloseable {
         }
         int aheadTarget = (int) wholeChunks((long) position + windowBytes - fileBytes);
         if (ahead.firstOffset() == current.endOffset() && ahead.allocatedEnd() < aheadTarget) {
-            prepare(ahead, aheadTarget);
-            return 0;
+            return prepare(ahead, aheadTarget);
         }
         return Loop.UNTIL_WOKEN;
     }
@@ -194,11 +200,16 @@ public final class FilePreallocator implements AutoCloseable {
                 : position;
     }
 
-    private void prepare(MappedFile file, int target) throws IOException {
-        grow(() -> file.allocate(Math.min(target, file.allocatedEnd() + STEP_BYTES)));
+    /** Returns the pause that may follow; appenders end it at the low-water mark. */
+    private long prepare(MappedFile file, int target) throws IOException {
+        int step = forcesBlocks ? FORCED_STEP_BYTES : STEP_BYTES;
+        grow(() -> file.allocate(Math.min(target, file.allocatedEnd() + step)));
         if (forcesBlocks) {
             file.forceBlocks();
         }
+        long ready = file.firstOffset() + file.allocatedEnd() - progress.appendedOffset();
+        boolean isDone = file.allocatedEnd() >= target;
+        return isDone || ready <= lowWaterBytes() ? 0 : step * PAUSE_NANOS_PER_BYTE;
     }
 
     private void grow(WriteGate.Growth step) throws IOException {

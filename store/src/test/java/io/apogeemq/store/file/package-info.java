@@ -1,0 +1,2 @@
+/** Tests of mapped files. */
+package io.apogeemq.store.file;
