@@ -40,6 +40,7 @@ final class LogRoom {
     private final BooleanSupplier isWritable;
     private final ScheduledExecutorService scheduler;
     private final Clock clock;
+    private final FlushSteps steps;
     private final Set<Runnable> waiters = new LinkedHashSet<>(); // guarded by itself
     private final AtomicBoolean isMeasuring = new AtomicBoolean();
     private boolean isPolling; // guarded by waiters
@@ -60,6 +61,7 @@ final class LogRoom {
         this.maxUnflushedBytes = maxUnflushedBytes;
         this.scheduler = scheduler;
         this.clock = clock;
+        this.steps = new FlushSteps(log.forcedOffset(), clock.nanoTime());
     }
 
     void limitUnflushed(long bytes) {
@@ -69,11 +71,13 @@ final class LogRoom {
     /** Hot: a few volatile reads while both backlogs are below half their limits. */
     boolean hasRoom() {
         long written = log.writtenOffset();
-        long unflushed = written - log.forcedOffset();
+        long forced = log.forcedOffset();
+        long unflushed = written - forced;
         long confirmedOffset = confirmed.value();
         long unconfirmed = written - confirmedOffset;
         if (unflushed >= maxUnflushedBytes / 2) {
             log.hurry();
+            unflushed += steps.heldBack(forced, clock.nanoTime());
         }
         if (unconfirmed >= windowBytes / 2 && !isMeasuring.get()) {
             measureWindow(confirmedOffset, written);
@@ -91,9 +95,9 @@ final class LogRoom {
 
     /** Why there is no room, for producers. */
     String shortage() {
-        return unflushedBytes() >= maxUnflushedBytes
-                ? "the disk is too slow"
-                : "flushing or the slaves are too slow";
+        return unconfirmedBytes() >= windowBytes && unflushedBytes() < maxUnflushedBytes
+                ? "flushing or the slaves are too slow"
+                : "the disk is too slow";
     }
 
     long unflushedBytes() {

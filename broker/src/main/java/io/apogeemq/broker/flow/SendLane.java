@@ -88,6 +88,8 @@ final class SendLane {
     private final ArrayDeque<Send> answered = new ArrayDeque<>();
     private final ArrayDeque<Send> oneways = new ArrayDeque<>();
     private final Runnable roomWaiter = this::onRoom;
+    private final Refusal overload;
+    private final Refusal timeout;
     private long arrivals;
     private long urgentBelow; // sends with a lower sequence wait neither for room nor for the quota
     private long memoryBytes;
@@ -102,6 +104,12 @@ final class SendLane {
         this.shared = shared;
         this.gate = gate;
         this.connection = connection;
+        this.overload =
+                new Refusal(
+                        "[OVERLOAD]",
+                        () -> "too many sends wait because " + cause(),
+                        shared.waiting());
+        this.timeout = new Refusal("[TIMEOUT_CLEAN_QUEUE]", this::cause, shared.waiting());
     }
 
     /** Takes a send. Call while its connection is being read. */
@@ -128,7 +136,7 @@ final class SendLane {
             pauseReading(Pause.LARGE);
         } else {
             waiting.countRefusedFull();
-            refuse(reply, "[OVERLOAD]", "too many sends wait because " + cause(), 0);
+            overload.refuse(reply, 0, nowNanos);
         }
         advance(leavingBytes, nowNanos);
     }
@@ -298,11 +306,7 @@ final class SendLane {
         while (!answered.isEmpty() && nanosLeft(answered.getFirst(), nowNanos) <= -graceNanos) {
             Send late = answered.getFirst();
             shared.waiting().countRefusedLate();
-            refuse(
-                    remove(late).giveUp(),
-                    "[TIMEOUT_CLEAN_QUEUE]",
-                    cause(),
-                    nowNanos - late.arrivedNanos());
+            timeout.refuse(remove(late).giveUp(), nowNanos - late.arrivedNanos(), nowNanos);
         }
     }
 
@@ -313,19 +317,6 @@ final class SendLane {
                     .giveUp()
                     .fail(ResponseCode.SYSTEM_BUSY, "the connection is closed");
         }
-    }
-
-    /** Starts and ends like RocketMQ's text, which log filters and runbooks look for. */
-    private void refuse(Reply reply, String word, String cause, long waitedNanos) {
-        reply.fail(
-                ResponseCode.SYSTEM_BUSY,
-                word
-                        + "broker busy, the message is not stored: "
-                        + cause
-                        + "; send it again later, period in queue: "
-                        + TimeUnit.NANOSECONDS.toMillis(waitedNanos)
-                        + "ms, size of queue: "
-                        + shared.waiting().count());
     }
 
     private String cause() {

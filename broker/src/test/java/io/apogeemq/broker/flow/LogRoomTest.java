@@ -60,6 +60,37 @@ class LogRoomTest {
         assertFalse(room.hasReserve());
     }
 
+    @Test
+    void theRoomOfOneFlushIsHandedOutUntilTheNextIsDue() {
+        writeConfirmed(64 * MIB);
+        clock.advance(Duration.ofMillis(200));
+        log.forced += 4 * MIB;
+        assertFalse(room.hasRoom());
+        assertEquals("the disk is too slow", room.shortage());
+
+        for (int quarter = 0; quarter < 4; quarter++) {
+            clock.advance(Duration.ofMillis(50));
+            writeConfirmed(MIB - 1);
+            assertTrue(room.hasRoom());
+            writeConfirmed(1);
+            assertFalse(room.hasRoom());
+        }
+    }
+
+    @Test
+    void mostOfALargeFlushIsRoomAtOnce() {
+        writeConfirmed(64 * MIB);
+        clock.advance(Duration.ofHours(1));
+        log.forced += 32 * MIB;
+
+        writeConfirmed(32 * MIB - FlushSteps.MAX_SLOPE_BYTES - 1);
+        assertTrue(room.hasRoom());
+        writeConfirmed(FlushSteps.MAX_SLOPE_BYTES);
+        assertFalse(room.hasRoom());
+        clock.advance(Duration.ofNanos(FlushSteps.MAX_SLOPE_NANOS));
+        assertTrue(room.hasRoom());
+    }
+
     private void fillAndConfirm(long bytesPerSecond, int rounds) {
         for (int round = 0; round < rounds; round++) {
             long bytes = room.windowBytes();
