@@ -14,6 +14,8 @@ import io.apogeemq.remoting.server.RequestRefused;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,10 +25,12 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
@@ -50,6 +54,7 @@ public final class RaftNode implements Consensus {
     private static final Logger log = LoggerFactory.getLogger(RaftNode.class);
     private static final long PROOF_TIMEOUT_MILLIS = 2_000;
     private static final long CHECK_MILLIS = 100;
+    private static final Duration CLOSE_WAIT = Duration.ofSeconds(15);
 
     private final RaftConfig config;
     private final RaftGroupId groupId;
@@ -64,7 +69,8 @@ public final class RaftNode implements Consensus {
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong nextCall = new AtomicLong();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private volatile boolean isClosed;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+    private final Thread closer = new Thread(this::closeServer, "raft-close");
 
     /**
      * Opens log and snapshots. The member takes part after {@link #start}.
@@ -155,7 +161,7 @@ public final class RaftNode implements Consensus {
 
     /** Polls, since Ratis mostly closes itself without telling the state machine. */
     private void watch() {
-        if (isClosed) {
+        if (isClosed.get()) {
             return;
         }
         if (!division().getInfo().getLifeCycleState().isClosingOrClosed()) {
@@ -173,7 +179,7 @@ public final class RaftNode implements Consensus {
     }
 
     private void fail(String reason) {
-        if (!isClosed) {
+        if (!isClosed.get()) {
             ended.completeExceptionally(
                     new MqException(
                             ErrorCategory.FAULT,
@@ -231,7 +237,10 @@ public final class RaftNode implements Consensus {
                         .setType(RaftClientRequest.writeRequestType())
                         .build();
         try {
-            return server.submitClientRequestAsync(request).thenApply(RaftNode::answer);
+            // Not through the server's executor: a leader that has removed itself waits for that
+            // executor to end, with the lock that its tasks need.
+            var division = (RaftClientAsynchronousProtocol) server.getDivision(groupId);
+            return division.submitClientRequestAsync(request).thenApply(RaftNode::answer);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(notLeader(e.toString()));
         }
@@ -293,7 +302,33 @@ public final class RaftNode implements Consensus {
     /** Leaves without a message to the others; they elect another leader if this was one. */
     @Override
     public void close() {
-        isClosed = true;
+        close(CLOSE_WAIT);
+    }
+
+    /**
+     * Returns whether Ratis has stopped in time. It waits for its threads without a limit, while Raft
+     * is safe after a stop at any point.
+     */
+    boolean close(Duration wait) {
+        if (isClosed.compareAndSet(false, true)) {
+            closer.setDaemon(true);
+            closer.start();
+        }
+        try {
+            closer.join(wait.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        boolean isDone = !closer.isAlive();
+        if (!isDone) {
+            log.warn(
+                    "stopping without Raft, which is stuck at={}",
+                    Arrays.toString(closer.getStackTrace()));
+        }
+        return isDone;
+    }
+
+    private void closeServer() {
         try {
             server.close();
         } catch (IOException e) {

@@ -13,6 +13,7 @@ import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.transport.EventLoops;
+import java.util.concurrent.CompletableFuture;
 
 /** A member of a Raft group with its own port, client and threads. */
 final class RaftMember implements AutoCloseable {
@@ -20,6 +21,7 @@ final class RaftMember implements AutoCloseable {
     private final BoundedExecutor executor = new BoundedExecutor("raft", 4, 256);
     private final RemotingClient client;
     private final RemotingServer server;
+    private volatile CompletableFuture<Void> release = CompletableFuture.completedFuture(null);
     final RaftNode node;
 
     RaftMember(RaftConfig config) {
@@ -49,7 +51,9 @@ final class RaftMember implements AutoCloseable {
                     new RaftListener() {
                         @Override
                         public void decided(
-                                Command command, ControllerState before, Decision decision) {}
+                                Command command, ControllerState before, Decision decision) {
+                            release.join();
+                        }
 
                         @Override
                         public void leaderChanged() {}
@@ -58,6 +62,12 @@ final class RaftMember implements AutoCloseable {
             close();
             throw e;
         }
+    }
+
+    /** The thread that applies commands waits after the next one, until the future is completed. */
+    CompletableFuture<Void> holdDecisions() {
+        release = new CompletableFuture<>();
+        return release;
     }
 
     @Override

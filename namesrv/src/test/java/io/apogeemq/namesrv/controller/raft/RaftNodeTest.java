@@ -23,7 +23,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -249,6 +251,57 @@ class RaftNodeTest {
         RaftNode last = leader().node;
         stop(last.equals(running.get("n1").node) ? "n2" : "n1");
         assertFails("not the leader", last.confirmedState());
+    }
+
+    @Test
+    void aLeaderThatRemovesItselfAnswersTheCommandsThatComeMeanwhile() throws Exception {
+        choosePorts(3);
+        peers.keySet().forEach(this::start);
+        commit("a");
+        awaitVoters();
+        String id = leaderId();
+        RaftNode leaving = running.get(id).node;
+        FutureTask<Void> commands =
+                new FutureTask<>(
+                        () -> {
+                            while (!leaving.ended().isDone()) {
+                                leaving.submit(new ApplyBrokerId("c", "a", 1, "code"));
+                                LockSupport.parkNanos(1_000_000);
+                            }
+                        },
+                        null);
+        Thread thread = new Thread(commands, "commands");
+        thread.setDaemon(true);
+        thread.start();
+
+        await().atMost(LONG)
+                .ignoreException(ExecutionException.class)
+                .until(
+                        () -> {
+                            if (leader().node.members().containsKey(id)) {
+                                leader().node.removeMember(id).get();
+                            }
+                            return leaving.ended().isDone();
+                        });
+
+        commands.get(LONG.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    @Test
+    void aMemberThatIsStuckStillStops() throws Exception {
+        choosePorts(1);
+        start("n0");
+        RaftMember member = leader();
+        CompletableFuture<Void> release = member.holdDecisions();
+        member.node.submit(new ApplyBrokerId("c", "a", 1, "code"));
+        await().atMost(LONG).until(() -> !member.node.state().groups().isEmpty());
+
+        try {
+            assertFalse(member.node.close(Duration.ofMillis(200)));
+        } finally {
+            release.complete(null);
+        }
+        assertTrue(member.node.close(LONG));
     }
 
     private ControllerState stoppedSingleMember() {
