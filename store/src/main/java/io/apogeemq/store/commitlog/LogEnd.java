@@ -15,7 +15,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * The end of the log: the buffer of staged records, and the file that they are written to.
  *
  * <p>Why not write through the map: the page fault dirties the inode, and every flush then waits
- * for the file system's journal; measured in docs/performance.md.
+ * for the file system's journal; measured in decision 7.
  *
  * <p>Threads: any thread stages (guarded by {@code appendLock}) and writes (guarded by {@code
  * writeLock}, taken before the append lock).
