@@ -32,6 +32,16 @@ if [ -z "${APOGEE_HOME:-}" ]; then
 fi
 [ -d "$APOGEE_HOME/lib" ] || fail "no lib/ in '$APOGEE_HOME': build it first with 'mvn package', or set APOGEE_HOME to an unpacked archive"
 APOGEE_HOME=$(cd "$APOGEE_HOME" && pwd -P) # canonical path, by which mqshutdown finds servers
+
+# Every program answers --version here, which needs no Java. The version is in the names of our jars.
+if [ "${1:-}" = --version ]; then
+    for jar in "$APOGEE_HOME"/lib/apogeemq-common-*.jar; do
+        version=${jar##*/apogeemq-common-}
+        echo "${0##*/} (ApogeeMQ) ${version%.jar}"
+    done
+    exit 0
+fi
+
 . "$BIN_DIR/jvm-options.sh"
 
 state_dir=$APOGEE_HOME
