@@ -14,6 +14,7 @@ import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.util.FileSize;
+import ch.qos.logback.core.encoder.Encoder;
 import io.apogeemq.common.io.StateDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +29,8 @@ import java.nio.file.Path;
  *  apogeemq.program          broker, namesrv, standalone: a log file of that name; else standard error
  *  apogeemq.home             the install; files go to its logs/, or that of APOGEE_STATE_DIR
  *  apogeemq.logDir           another directory for the files
- *  apogeemq.logTo            "stdout": no file, for containers
+ *  apogeemq.logTo            "stdout": no file, for containers; or APOGEE_LOG_TO
+ *  apogeemq.logFormat        "json": servers write one object a line; or APOGEE_LOG_FORMAT
  *  apogeemq.logLevel         default: INFO, for tools WARN
  *  logback.configurationFile a logback configuration that replaces all this
  * </pre>
@@ -62,12 +64,13 @@ public final class LogFiles extends ContextAwareBase implements Configurator {
     }
 
     private static Appender<ILoggingEvent> toolMessages(LoggerContext context) {
-        return console(context, "System.err", TOOL_PATTERN);
+        return console(context, "System.err", text(TOOL_PATTERN));
     }
 
     private static Appender<ILoggingEvent> serverLog(LoggerContext context, String program) {
-        if ("stdout".equals(System.getProperty("apogeemq.logTo"))) {
-            return console(context, "System.out", PATTERN);
+        Encoder<ILoggingEvent> encoder = serverFormat();
+        if (setting("apogeemq.logTo", "APOGEE_LOG_TO").equals("stdout")) {
+            return console(context, "System.out", encoder);
         }
         Path home = Path.of(System.getProperty("apogeemq.home", "."));
         Path logs = StateDirectory.of(home, System.getenv()).resolve("logs");
@@ -79,9 +82,31 @@ public final class LogFiles extends ContextAwareBase implements Configurator {
                             + "', so they follow here; "
                             + StateDirectory.ADVICE
                             + ", or JAVA_OPT_EXT=-Dapogeemq.logDir=DIR for logs alone");
-            return console(context, "System.err", PATTERN);
+            return console(context, "System.err", encoder);
         }
-        return file(context, folder, program);
+        return file(context, folder, program, encoder);
+    }
+
+    private static Encoder<ILoggingEvent> serverFormat() {
+        String format = setting("apogeemq.logFormat", "APOGEE_LOG_FORMAT");
+        if (format.equalsIgnoreCase("json")) {
+            return new JsonLines();
+        }
+        if (!format.isEmpty() && !format.equalsIgnoreCase("text")) {
+            System.err.println("warning: log format '" + format + "' is neither text nor json; using text");
+        }
+        return text(PATTERN);
+    }
+
+    private static Encoder<ILoggingEvent> text(String pattern) {
+        PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+        encoder.setPattern(pattern);
+        encoder.setCharset(StandardCharsets.UTF_8);
+        return encoder;
+    }
+
+    private static String setting(String property, String variable) {
+        return System.getProperty(property, System.getenv().getOrDefault(variable, ""));
     }
 
     private static boolean canWrite(Path folder, Path file) {
@@ -94,14 +119,14 @@ public final class LogFiles extends ContextAwareBase implements Configurator {
     }
 
     private static ConsoleAppender<ILoggingEvent> console(
-            LoggerContext context, String target, String pattern) {
+            LoggerContext context, String target, Encoder<ILoggingEvent> encoder) {
         ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
         appender.setTarget(target);
-        return started(context, appender, pattern);
+        return started(context, appender, encoder);
     }
 
     private static RollingFileAppender<ILoggingEvent> file(
-            LoggerContext context, Path folder, String program) {
+            LoggerContext context, Path folder, String program, Encoder<ILoggingEvent> encoder) {
         Path file = folder.resolve(program + ".log");
         RollingFileAppender<ILoggingEvent> appender = new RollingFileAppender<>();
         appender.setContext(context);
@@ -119,15 +144,12 @@ public final class LogFiles extends ContextAwareBase implements Configurator {
         trigger.start();
         appender.setRollingPolicy(rolling);
         appender.setTriggeringPolicy(trigger);
-        return started(context, appender, PATTERN);
+        return started(context, appender, encoder);
     }
 
     private static <A extends OutputStreamAppender<ILoggingEvent>> A started(
-            LoggerContext context, A appender, String pattern) {
-        PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+            LoggerContext context, A appender, Encoder<ILoggingEvent> encoder) {
         encoder.setContext(context);
-        encoder.setPattern(pattern);
-        encoder.setCharset(StandardCharsets.UTF_8);
         encoder.start();
         appender.setContext(context);
         appender.setEncoder(encoder);

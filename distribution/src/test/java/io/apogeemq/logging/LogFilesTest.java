@@ -1,5 +1,10 @@
 package io.apogeemq.logging;
 
+import java.util.Random;
+import java.util.ArrayList;
+import java.nio.charset.StandardCharsets;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.WireJson;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,7 +26,7 @@ class LogFilesTest {
         String raw = "订单\r\nERROR forged\033[2J";
         Exception failure = new IOException(raw, new IllegalStateException(raw));
         failure.addSuppressed(new IOException(raw));
-        LoggerContext context = brokerLog();
+        LoggerContext context = brokerLog("text");
 
         context.getLogger("test").warn("joined client={}", raw, failure);
         context.stop();
@@ -33,11 +38,51 @@ class LogFilesTest {
         assertTrue(lines.get(2).startsWith("\tat io.apogeemq."), lines.get(2));
     }
 
-    private LoggerContext brokerLog() {
+    @Test
+    void jsonLinesKeepAnyTextExactAndShowNoControlCharacter() throws IOException {
+        long seed = System.nanoTime();
+        System.out.println("seed " + seed);
+        Random random = new Random(seed);
+        String alphabet = "a订\"\\{},:\r\n\t\b\f\0\033\177\u0085\u009B\u2028\u202E";
+        List<String> texts = new ArrayList<>(List.of("\"}\n{\"level\":\"ERROR\"}"));
+        while (texts.size() < 100) {
+            StringBuilder text = new StringBuilder();
+            random.ints(12, 0, alphabet.length()).forEach(i -> text.append(alphabet.charAt(i)));
+            texts.add(text.toString());
+        }
+        LoggerContext context = brokerLog("json");
+
+        for (String text : texts) {
+            Exception failure = new IOException(text, new IllegalStateException(text));
+            failure.addSuppressed(new IOException(text));
+            context.getLogger("test").warn("client={}", text, failure);
+        }
+        context.getLogger("test").info("plain");
+        context.stop();
+
+        List<String> lines = Files.readAllLines(directory.resolve("broker.log"));
+        assertEquals(texts.size() + 1, lines.size());
+        for (int i = 0; i < texts.size(); i++) {
+            String line = lines.get(i);
+            JsonObject event = WireJson.object(line.getBytes(StandardCharsets.UTF_8));
+            assertEquals("WARN", event.requireString("level"));
+            assertEquals("client=" + texts.get(i), event.requireString("formattedMessage"));
+            assertEquals(texts.get(i), event.requireObject("throwable").requireString("message"));
+            assertTrue(line.chars().noneMatch(c -> Character.isISOControl(c) || c == 0x202E), line);
+        }
+        assertEquals(
+                "{\"timestamp\":0,\"level\":\"INFO\",\"threadName\":\""
+                        + Thread.currentThread().getName()
+                        + "\",\"loggerName\":\"test\",\"formattedMessage\":\"plain\",\"throwable\":null}",
+                lines.get(texts.size()).replaceFirst("[0-9]{13}", "0"));
+    }
+
+    private LoggerContext brokerLog(String format) {
         Properties before = (Properties) System.getProperties().clone();
         try {
             System.setProperty("apogeemq.program", "broker");
             System.setProperty("apogeemq.logDir", directory.toString());
+            System.setProperty("apogeemq.logFormat", format);
             LoggerContext context = new LoggerContext();
             context.setMDCAdapter(new LogbackMDCAdapter());
             new LogFiles().configure(context);
