@@ -6,6 +6,7 @@ import static io.apogeemq.common.config.ConfigKey.integer;
 import static io.apogeemq.common.config.ConfigKey.path;
 import static io.apogeemq.common.config.ConfigKey.string;
 
+import io.apogeemq.remoting.server.ExporterKeys;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.common.config.ConfigKey;
@@ -44,6 +45,9 @@ import java.util.function.BooleanSupplier;
  */
 public final class NamesrvConfig {
     private static final int DEFAULT_PORT = 9876;
+
+    /** The default of {@link #METRICS_PORT} for a controller in a process of its own. */
+    public static final int CONTROLLER_METRICS_PORT = 5559;
 
     private static final ConfigKey BIND_ADDRESS =
             string("bindAddress")
@@ -130,6 +134,14 @@ public final class NamesrvConfig {
                     .defaultsTo("configBlackList;configStorePath;kvConfigPath")
                     .means("Keys that tools may not change, separated by ';'.")
                     .build();
+    public static final ConfigKey METRICS_PORT =
+            ExporterKeys.port(5558)
+                    .defaultShownAs("5558; mqcontroller: " + CONTROLLER_METRICS_PORT)
+                    .build();
+    private static final ConfigKey METRICS_LABEL =
+            string("metricsLabel")
+                    .means("Labels for the series of this server, as name:value,name:value.")
+                    .build();
 
     /**
      * Keys that tools can never change. With another port or local address nobody would find the
@@ -159,6 +171,8 @@ public final class NamesrvConfig {
                     .add(ORDER_MESSAGE_ENABLE, RETURN_ORDER_CONFIG, NEED_WAIT, WAIT_SECONDS)
                     .section("Files")
                     .add(KV_CONFIG_PATH, CONFIG_STORE_PATH, CONFIG_BLACK_LIST, ConfigSchema.STRICT)
+                    .section("Metrics and health")
+                    .add(ExporterKeys.TYPE, METRICS_PORT, ExporterKeys.HOST, METRICS_LABEL)
                     .section("Controller")
                     .add(ControllerKeys.ENABLED, ControllerKeys.GROUP, ControllerKeys.PEERS)
                     .add(ControllerKeys.SELF, ControllerKeys.STORE_PATH)
@@ -222,16 +236,12 @@ public final class NamesrvConfig {
                             "controllerThreadPoolNums",
                             "controllerRequestThreadPoolQueueCapacity")
                     .withoutEffect(
-                            "there are no metrics yet",
-                            "metricsExporterType",
+                            "metrics are scraped, not pushed",
                             "metricsGrpcExporterTarget",
                             "metricsGrpcExporterHeader",
                             "metricGrpcExporterTimeOutInMills",
                             "metricGrpcExporterIntervalInMills",
                             "metricLoggingExporterIntervalInMills",
-                            "metricsPromExporterHost",
-                            "metricsPromExporterPort",
-                            "metricsLabel",
                             "metricsInDelta")
                     .build();
 
@@ -347,6 +357,11 @@ public final class NamesrvConfig {
                 values.bool(ORDER_MESSAGE_ENABLE),
                 values.bool(RETURN_ORDER_CONFIG),
                 values.bool(NEED_WAIT) ? values.duration(WAIT_SECONDS) : Duration.ZERO);
+    }
+
+    /** The operator's labels for all series. */
+    public Map<String, String> metricsLabels() {
+        return ExporterKeys.labels(values.text(METRICS_LABEL));
     }
 
     Duration scanInterval() {

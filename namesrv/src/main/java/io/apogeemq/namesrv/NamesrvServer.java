@@ -2,6 +2,12 @@ package io.apogeemq.namesrv;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.remoting.server.Health;
+import java.util.Optional;
+import java.util.function.Consumer;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.apogeemq.namesrv.metrics.NamesrvMetrics;
+import io.apogeemq.namesrv.metrics.ControllerMetrics;
 import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.error.ErrorCategory;
@@ -53,6 +59,11 @@ public final class NamesrvServer implements AutoCloseable {
     private final Deque<Part> started = new ArrayDeque<>(); // last first
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
     private RemotingServer server; // set by start
+    private volatile Running running; // null before the start and from the stop on
+
+    /** The parts that health and metrics are read from. */
+    private record Running(
+            RouteTable routes, RouteProcessor lookups, Optional<ControllerServer> controller) {}
 
     /** A running part, and how to stop it. */
     private record Part(String name, Runnable stop) {}
@@ -98,9 +109,10 @@ public final class NamesrvServer implements AutoCloseable {
                 new RouteTable(liveness, RegistryLimits.forHeap(Runtime.getRuntime().maxMemory()));
         BrokerDepartures departures = new BrokerDepartures(routes, liveness, registry);
         ConfigProcessor settings = new ConfigProcessor(live);
+        RouteProcessor lookups = new RouteProcessor(routes, kv, live::routeRules, clock);
         NamesrvRequests requests =
                 new NamesrvRequests(
-                        new RouteProcessor(routes, kv, live::routeRules, clock),
+                        lookups,
                         new ClusterProcessor(routes),
                         new TopicListProcessor(routes, live::routeRules),
                         new RegisterProcessor(
@@ -115,22 +127,54 @@ public final class NamesrvServer implements AutoCloseable {
                         () -> listen(requests, registry, admin, departures),
                         NamesrvServer::stopServing);
         departures.checkEvery(config.scanInterval());
-        if (config.hasController()) {
-            ControllerServer controller = controller(live, settings, loops);
-            controller
-                    .ended()
-                    .exceptionally(
-                            cause -> {
-                                failure.completeExceptionally(cause);
-                                return null;
-                            });
-            part(
-                    "controller",
-                    () -> {
-                        controller.start();
-                        return controller;
-                    },
-                    ControllerServer::close);
+        Optional<ControllerServer> controller =
+                config.hasController()
+                        ? Optional.of(startController(controller(live, settings, loops)))
+                        : Optional.empty();
+        running = new Running(routes, lookups, controller);
+    }
+
+    private ControllerServer startController(ControllerServer controller) {
+        controller
+                .ended()
+                .exceptionally(
+                        cause -> {
+                            failure.completeExceptionally(cause);
+                            return null;
+                        });
+        return part(
+                "controller",
+                () -> {
+                    controller.start();
+                    return controller;
+                },
+                ControllerServer::close);
+    }
+
+    /** Whether it is alive and ready, together with its controller. Never blocks. */
+    public Health health() {
+        Running now = running;
+        if (now == null) {
+            return Health.notReady("the name server is not running");
+        }
+        Health own =
+                now.lookups().isWaitingForBrokers()
+                        ? Health.notReady("waiting for brokers to register (needWaitForService)")
+                        : Health.ready("name server");
+        // A controller that was removed from its group stops, and the name server goes on.
+        return now.controller()
+                .filter(controller -> !controller.ended().isDone())
+                .map(controller -> own.and(controller.health()))
+                .orElse(own);
+    }
+
+    /** Passes on its metrics and those of its controller, each family once. May block. */
+    public void collectMetrics(Consumer<MetricSnapshot> out) {
+        Running now = running;
+        if (now != null) {
+            NamesrvMetrics.collect(now.routes().status(), config.metricsLabels(), out);
+            now.controller()
+                    .ifPresent(it -> ControllerMetrics.collect(it, config.metricsLabels(), out));
         }
     }
 
@@ -208,6 +252,7 @@ public final class NamesrvServer implements AutoCloseable {
     /** Completes requests in flight, for up to a second, and stops. */
     @Override
     public void close() {
+        running = null;
         while (!started.isEmpty()) {
             Part part = started.pop();
             long startNanos = System.nanoTime();

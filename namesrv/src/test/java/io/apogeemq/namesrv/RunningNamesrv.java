@@ -3,6 +3,7 @@ package io.apogeemq.namesrv;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.remoting.server.Health;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.client.ClientConfig;
@@ -46,6 +47,16 @@ final class RunningNamesrv implements AutoCloseable {
 
     ManualClock clock() {
         return clock;
+    }
+
+    Health health() {
+        return server.health();
+    }
+
+    Samples metrics() {
+        Samples samples = new Samples();
+        server.collectMetrics(samples);
+        return samples;
     }
 
     int port() {

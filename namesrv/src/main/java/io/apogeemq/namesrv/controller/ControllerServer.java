@@ -2,6 +2,8 @@ package io.apogeemq.namesrv.controller;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.remoting.server.Health;
+import java.util.Optional;
 import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.namesrv.controller.raft.Consensus;
@@ -38,6 +40,7 @@ public final class ControllerServer implements AutoCloseable {
     private final RequestProcessor updateConfig;
     private final Deque<AutoCloseable> started = new ArrayDeque<>(); // guarded by itself
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private volatile ControllerMonitor monitor; // null unless it runs
 
     /**
      * @param getConfig answers GET_CONTROLLER_CONFIG (1010)
@@ -118,6 +121,7 @@ public final class ControllerServer implements AutoCloseable {
                 .start();
         raft.start(elections);
         elections.start();
+        monitor = new ControllerMonitor(config.raft(), raft, heartbeats, elections, machine.clock());
         log.info(
                 "controller started group={} id={} members={}",
                 config.raft().group(),
@@ -136,6 +140,25 @@ public final class ControllerServer implements AutoCloseable {
      */
     public CompletableFuture<Void> ended() {
         return ended.copy();
+    }
+
+    /** Whether it is alive and ready. It is ready without a leader, too. Never blocks. */
+    public Health health() {
+        return observe(ControllerMonitor::health)
+                .orElseGet(() -> Health.notReady("the controller is not running"));
+    }
+
+    /** What it knows of the other controllers and the brokers; empty unless it runs. */
+    public Optional<ControllerStatus> status() {
+        return observe(ControllerMonitor::status);
+    }
+
+    private <T> Optional<T> observe(Function<ControllerMonitor, T> question) {
+        try {
+            return Optional.ofNullable(monitor).map(question);
+        } catch (IllegalStateException closed) {
+            return Optional.empty(); // Raft has stopped since the monitor was read
+        }
     }
 
     private void end(Throwable failure) {
@@ -158,6 +181,7 @@ public final class ControllerServer implements AutoCloseable {
     @Override
     public void close() {
         synchronized (started) {
+            monitor = null;
             while (!started.isEmpty()) {
                 AutoCloseable part = started.pop();
                 try {

@@ -1,5 +1,6 @@
 package io.apogeemq.namesrv.controller;
 
+import io.apogeemq.namesrv.controller.ControllerStatus.Outcomes;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.namesrv.controller.model.Answer;
@@ -51,6 +52,9 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
     /** Why nobody could be elected, by broker name. */
     private final Map<String, String> withoutMaster = new ConcurrentHashMap<>();
 
+    private final Map<String, Outcomes> outcomes = new ConcurrentHashMap<>(); // by broker name
+
+    private volatile boolean hasFailed; // written by: controller
     private boolean wasLeading; // confined to the controller thread
     private volatile long leadingSinceNanos; // written by: Ratis' threads
 
@@ -67,11 +71,21 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
         this.probe = new PortProbe(machine);
         this.clock = machine.clock();
         this.leadingSinceNanos = clock.nanoTime();
-        this.loop =
-                machine.loop(
-                        "controller",
-                        this::turn,
-                        failure -> log.error("no master is elected any more", failure));
+        this.loop = machine.loop("controller", this::turn, this::onFailure);
+    }
+
+    private void onFailure(Throwable cause) {
+        hasFailed = true;
+        log.error("no master is elected any more", cause);
+    }
+
+    /** Whether an error has ended the thread that replaces failed masters. */
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
+    Outcomes outcomes(String brokerName) {
+        return outcomes.getOrDefault(brokerName, Outcomes.NONE);
     }
 
     void start() {
@@ -119,6 +133,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
                 ControllerState state = raft.state();
                 heartbeats.retain(state);
                 withoutMaster.keySet().retainAll(state.groups().keySet());
+                outcomes.keySet().retainAll(state.groups().keySet());
                 state.groups().values().forEach(this::replaceFailedMaster);
             }
         } catch (RuntimeException e) { // one bad group must not stop the others for good
@@ -202,7 +217,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
                 (answer, failure) -> {
                     end(brokerName);
                     if (failure == null) {
-                        logResult(brokerName, answer);
+                        recordResult(brokerName, answer);
                     }
                 });
     }
@@ -233,16 +248,18 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
                                 : raft.confirmedState().thenApply(state -> answer));
     }
 
-    private void logResult(String brokerName, Answer answer) {
+    private void recordResult(String brokerName, Answer answer) {
         if (answer.code() == ResponseCode.CONTROLLER_ELECT_MASTER_FAILED) {
             String logged = withoutMaster.put(brokerName, answer.remark());
             if (!answer.remark().equals(logged)) { // brokers ask again and again
+                outcomes.merge(brokerName, Outcomes.FAILED, Outcomes::plus);
                 log.warn("no master elected: {}", answer.remark());
             }
             return;
         }
         withoutMaster.remove(brokerName);
         if (answer.isSuccess()) {
+            outcomes.merge(brokerName, Outcomes.ELECTED, Outcomes::plus);
             BrokerGroup group = answer.group().orElseThrow();
             log.info(
                     "elected master broker={} id={} address={} epoch={} inSync={} why={}",

@@ -42,6 +42,11 @@ record BrokerGroup(
         return data.brokerAddrs().containsKey(BrokerData.MASTER_ID);
     }
 
+    RegistryStatus.BrokerName status() {
+        int slaves = data.brokerAddrs().size() - (hasMaster() ? 1 : 0);
+        return new RegistryStatus.BrokerName(cluster(), data.brokerName(), hasMaster(), slaves);
+    }
+
     boolean hasMemberAt(String address) {
         return data.brokerAddrs().containsValue(address);
     }

@@ -22,11 +22,13 @@ import java.util.function.Predicate;
 public final class BrokerLiveness {
     private final Clock clock;
     private final ConcurrentMap<BrokerAddress, LiveBroker> brokers = new ConcurrentHashMap<>();
+    private final DepartedNames departed;
     private long checkedNanos; // confined to: registry
 
     /** Without brokers. */
     public BrokerLiveness(Clock clock) {
         this.clock = clock;
+        this.departed = new DepartedNames(clock);
         this.checkedNanos = clock.nanoTime();
     }
 
@@ -89,6 +91,13 @@ public final class BrokerLiveness {
     }
 
     void remove(BrokerAddress address) {
-        brokers.remove(address);
+        LiveBroker broker = brokers.remove(address);
+        if (broker != null) {
+            departed.add(address.cluster(), broker.brokerName());
+        }
+    }
+
+    DepartedNames departed() {
+        return departed;
     }
 }

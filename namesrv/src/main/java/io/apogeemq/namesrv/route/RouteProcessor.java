@@ -69,8 +69,13 @@ public final class RouteProcessor implements RequestProcessor {
         reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, body));
     }
 
+    /** Whether routes are held back while brokers register. */
+    public boolean isWaitingForBrokers() {
+        return clock.nanoTime() - startNanos < rules.get().waitForBrokers().toNanos();
+    }
+
     private void requireTimeToRegister(RouteRules current) {
-        if (clock.nanoTime() - startNanos < current.waitForBrokers().toNanos()) {
+        if (isWaitingForBrokers()) {
             throw new RequestRefused(
                     ResponseCode.SYSTEM_ERROR,
                     "name server not ready: it waits "

@@ -1,5 +1,6 @@
 package io.apogeemq.namesrv.route;
 
+import io.apogeemq.namesrv.route.RegistryStatus.BrokerName;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.route.BrokerData;
@@ -45,6 +46,22 @@ public final class RouteTable {
 
     RouteSnapshot snapshot() {
         return snapshot;
+    }
+
+    /** Counts brokers and topics. */
+    public RegistryStatus status() {
+        RouteSnapshot now = snapshot;
+        Map<String, BrokerName> names = new HashMap<>();
+        liveness.departed()
+                .clusters()
+                .forEach((name, cluster) -> names.put(name, new BrokerName(cluster, name, false, 0)));
+        now.groups().forEach((name, group) -> names.put(name, group.status()));
+        return new RegistryStatus(
+                liveness.count(),
+                now.topics().count(),
+                now.topics().placements(),
+                limits,
+                List.copyOf(names.values()));
     }
 
     /** Registers a broker, or says why not. */

@@ -29,6 +29,10 @@ final class TopicIndex {
         this.placements = placements;
     }
 
+    int count() {
+        return count;
+    }
+
     int placements() {
         return placements;
     }
