@@ -9,12 +9,12 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.util.FileSize;
-import ch.qos.logback.core.encoder.Encoder;
 import io.apogeemq.common.io.StateDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -93,7 +93,8 @@ public final class LogFiles extends ContextAwareBase implements Configurator {
             return new JsonLines();
         }
         if (!format.isEmpty() && !format.equalsIgnoreCase("text")) {
-            System.err.println("warning: log format '" + format + "' is neither text nor json; using text");
+            System.err.println(
+                    "warning: log format '" + format + "' is neither text nor json; using text");
         }
         return text(PATTERN);
     }

@@ -3,10 +3,13 @@ package io.apogeemq.server;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.MetricsKeys;
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigResolver;
 import io.apogeemq.common.config.ConfigSetting;
 import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.monitoring.MonitoringPort;
+import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +23,9 @@ import org.slf4j.LoggerFactory;
 /** Runs a broker as a process. */
 public final class BrokerMain implements ServerProgram {
     private static final Logger log = LoggerFactory.getLogger(BrokerMain.class);
+
+    /** Why a broker is not ready while it is created, which may take minutes after a crash. */
+    static final String STARTING = "opening and recovering the store";
 
     private static final int MAX_IO_THREADS = 8;
     private static final String NAMESRV_PROPERTY = "rocketmq.namesrv.addr";
@@ -50,6 +56,7 @@ public final class BrokerMain implements ServerProgram {
               -p, --printConfigItem        print the effective settings and exit
               -m, --printImportantConfig   print the most important settings and exit
                   --explain                with -p or -m: also print source and meaning of each value
+                  --version                print the version and exit
               -h, --help                   print this and exit
             Precedence: key=value arguments, environment (APOGEE_KEY_NAME), file.
             """;
@@ -94,8 +101,11 @@ public final class BrokerMain implements ServerProgram {
         }
         values.notice().ifPresent(log::warn);
         EventLoops loops = start.parts().add(ioThreads(values));
+        MonitoringPort monitoring = start.parts().add(new MonitoringPort(loops, STARTING));
+        monitoring.open(values, MetricsKeys.PORT);
         BrokerServer server = start.parts().add(new BrokerServer(config, loops));
         server.start();
+        monitoring.watch(() -> health(server), server.metrics()::collect);
         return List.of(bootLine(config, server));
     }
 
@@ -145,6 +155,11 @@ public final class BrokerMain implements ServerProgram {
             lines.addAll(StartWarnings.withoutEffect(given));
         }
         return lines;
+    }
+
+    static Health health(BrokerServer server) {
+        var health = server.health();
+        return new Health(health.isAlive(), health.isReady(), health.reason());
     }
 
     /** The io threads of a broker. */

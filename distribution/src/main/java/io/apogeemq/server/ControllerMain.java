@@ -1,13 +1,19 @@
 package io.apogeemq.server;
 
+import static io.apogeemq.namesrv.NamesrvConfig.CONTROLLER_METRICS_PORT;
+import static io.apogeemq.namesrv.NamesrvConfig.METRICS_PORT;
+
+import io.apogeemq.monitoring.MonitoringPort;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.namesrv.controller.ControllerServer;
+import io.apogeemq.namesrv.metrics.ControllerMetrics;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.commons.cli.Options;
 
@@ -19,6 +25,7 @@ public final class ControllerMain implements ServerProgram {
               -c, --configFile FILE    settings, as lines key=value (default: conf/controller.conf)
               -n, --namesrvAddr LIST   ignored
               -p, --printConfigItem    print the effective settings and exit
+                  --version            print the version and exit
               -h, --help               print this and exit
             Precedence: key=value arguments, environment (APOGEE_KEY_NAME), file.
             """;
@@ -50,13 +57,23 @@ public final class ControllerMain implements ServerProgram {
         start.warnings().check(config.values());
         List<String> lines = new ArrayList<>();
         if (start.line().hasOption("p")) {
-            config.effective().forEach((key, value) -> lines.add(key + '=' + value));
+            Map<String, String> effective = config.effective();
+            if (!config.values().isSet(METRICS_PORT)) {
+                effective.put(METRICS_PORT.name(), Integer.toString(CONTROLLER_METRICS_PORT));
+            }
+            effective.forEach((key, value) -> lines.add(key + '=' + value));
             lines.addAll(StartWarnings.withoutEffect(config.values()));
             return lines;
         }
         EventLoops loops = start.parts().add(new EventLoops("io", 1, EventLoops.Transport.AUTO));
+        MonitoringPort monitoring =
+                start.parts().add(new MonitoringPort(loops, "reading the Raft log"));
+        monitoring.open(config.values(), METRICS_PORT, CONTROLLER_METRICS_PORT);
         ControllerServer server = start.parts().add(NamesrvServer.controllerAlone(config, loops));
         server.start();
+        monitoring.watch(
+                server::health,
+                out -> ControllerMetrics.collect(server, config.metricsLabels(), out));
         start.parts().endWith(server.ended());
         start.configFile().ifPresent(path -> lines.add("load config properties file OK, " + path));
         lines.add("The Controller Server boot success. serializeType=JSON");

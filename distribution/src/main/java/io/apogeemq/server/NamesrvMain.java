@@ -1,5 +1,6 @@
 package io.apogeemq.server;
 
+import io.apogeemq.monitoring.MonitoringPort;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.remoting.transport.EventLoops;
@@ -18,6 +19,7 @@ public final class NamesrvMain implements ServerProgram {
               -n, --namesrvAddr LIST   ignored
               -p, --printConfigItem    print the effective settings and exit
                   --explain            with -p: also print source and meaning of each value
+                  --version            print the version and exit
               -h, --help               print this and exit
             Precedence: key=value arguments, environment (APOGEE_KEY_NAME), file.
             """;
@@ -64,8 +66,11 @@ public final class NamesrvMain implements ServerProgram {
         int ioThreads = Math.max(1, Math.min(MAX_IO_THREADS, halfOfTheCores));
         EventLoops loops =
                 start.parts().add(new EventLoops("io", ioThreads, EventLoops.Transport.AUTO));
+        MonitoringPort monitoring = start.parts().add(new MonitoringPort(loops, "starting"));
+        monitoring.open(config.values(), NamesrvConfig.METRICS_PORT);
         NamesrvServer server = start.parts().add(new NamesrvServer(config, loops));
         server.start();
+        monitoring.watch(server::health, server::collectMetrics);
         start.parts().endWith(server.failure());
         start.configFile().ifPresent(file -> lines.add("load config properties file OK, " + file));
         lines.add(bootLine(config.server().bindAddress(), server));

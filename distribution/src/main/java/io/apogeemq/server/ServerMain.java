@@ -2,6 +2,7 @@ package io.apogeemq.server;
 
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.monitoring.MonitoringPort;
 import io.apogeemq.remoting.server.PortUnavailable;
 import io.apogeemq.remoting.transport.TransportUnavailable;
 import io.apogeemq.store.StoreException;
@@ -134,7 +135,9 @@ final class ServerMain {
         if (e instanceof TransportUnavailable) {
             return INVALID_SETTING;
         }
-        if (e instanceof PortUnavailable || e.getCause() instanceof BindException) {
+        if (e instanceof PortUnavailable
+                || e instanceof MonitoringPort.Unavailable
+                || e.getCause() instanceof BindException) {
             return PORT_TAKEN;
         }
         if (e instanceof StoreException && e.getCause() instanceof StoreInUse) {

@@ -1,6 +1,7 @@
 package io.apogeemq.server;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.MetricsKeys;
 import io.apogeemq.common.config.ConfigResolver;
 import io.apogeemq.common.config.ConfigValues;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ public final class StandaloneMain implements ServerProgram {
                                        (default: conf/broker.conf)
               -n, --namesrvPort PORT   port of the name server (default 9876; 0: any free port)
                   --ports auto         use any free ports; the start lines show them
+                  --version            print the version and exit
               -h, --help               print this and exit
             Precedence of broker settings: key=value arguments, environment (APOGEE_KEY_NAME), file.
             """;
@@ -58,6 +60,7 @@ public final class StandaloneMain implements ServerProgram {
         ConfigResolver resolver = start.brokerSettings();
         if (anyPorts) {
             resolver.option("--ports", BrokerConfigKeys.LISTEN_PORT, "0");
+            resolver.fallback("--ports", MetricsKeys.PORT, "0");
         }
         ConfigValues values = resolver.resolve();
         values.notice().ifPresent(log::warn);
@@ -65,7 +68,7 @@ public final class StandaloneMain implements ServerProgram {
         StandaloneServer server =
                 start.parts()
                         .add(
-                                StandaloneServer.start(
+                                StandaloneServer.startMonitored(
                                         start.stateDir(),
                                         nameServerPort,
                                         values,
@@ -73,6 +76,9 @@ public final class StandaloneMain implements ServerProgram {
         List<String> lines = new ArrayList<>();
         start.configFile().ifPresent(path -> lines.add("load config properties file OK, " + path));
         lines.addAll(server.bootLines());
+        if (anyPorts) {
+            server.metricsLine().ifPresent(lines::add);
+        }
         return lines;
     }
 

@@ -3,8 +3,10 @@ package io.apogeemq.server;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.MetricsKeys;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.monitoring.MonitoringPort;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.remoting.transport.EventLoops;
@@ -24,15 +26,21 @@ public final class StandaloneServer implements AutoCloseable {
     private final Parts parts;
     private final String nameServerAddress;
     private final List<String> bootLines;
+    private final Optional<String> monitoringUrl;
 
-    private StandaloneServer(Parts parts, String nameServerAddress, List<String> bootLines) {
+    private StandaloneServer(
+            Parts parts,
+            String nameServerAddress,
+            List<String> bootLines,
+            Optional<String> monitoringUrl) {
+        this.monitoringUrl = monitoringUrl;
         this.parts = parts;
         this.nameServerAddress = nameServerAddress;
         this.bootLines = bootLines;
     }
 
     /**
-     * Starts both servers.
+     * Starts both servers, without an HTTP port.
      *
      * @param home the directory whose {@code data/} is the default location for files
      * @param nameServerPort 0: any free port
@@ -42,6 +50,21 @@ public final class StandaloneServer implements AutoCloseable {
      */
     public static StandaloneServer start(
             Path home, int nameServerPort, ConfigValues brokerValues, Optional<Path> file) {
+        return start(home, nameServerPort, brokerValues, file, false);
+    }
+
+    /** The same, with the port for metrics and health that the broker's settings name. */
+    static StandaloneServer startMonitored(
+            Path home, int nameServerPort, ConfigValues brokerValues, Optional<Path> file) {
+        return start(home, nameServerPort, brokerValues, file, true);
+    }
+
+    private static StandaloneServer start(
+            Path home,
+            int nameServerPort,
+            ConfigValues brokerValues,
+            Optional<Path> file,
+            boolean isMonitored) {
         BrokerConfig.of(
                 brokerValues, file, home); // reports invalid settings before anything starts
         NamesrvConfig namesrvConfig =
@@ -51,17 +74,29 @@ public final class StandaloneServer implements AutoCloseable {
                                 "bindAddress",
                                 brokerValues.text(BrokerConfigKeys.BIND_ADDRESS),
                                 "listenPort",
-                                Integer.toString(nameServerPort)));
+                                Integer.toString(nameServerPort),
+                                MetricsKeys.LABEL.name(),
+                                brokerValues.text(MetricsKeys.LABEL)));
         Parts parts = new Parts();
         boolean done = false;
         try {
             EventLoops loops = parts.add(BrokerMain.ioThreads(brokerValues));
+            MonitoringPort monitoring = parts.add(new MonitoringPort(loops, BrokerMain.STARTING));
+            if (isMonitored) {
+                monitoring.open(brokerValues, MetricsKeys.PORT);
+            }
             NamesrvServer nameServer = parts.add(new NamesrvServer(namesrvConfig, loops));
             nameServer.start();
             BrokerConfig brokerConfig =
                     BrokerConfig.of(withNameServer(brokerValues, nameServer.port()), file, home);
             BrokerServer broker = parts.add(new BrokerServer(brokerConfig, loops));
             broker.start();
+            monitoring.watch(
+                    () -> nameServer.health().and(BrokerMain.health(broker)),
+                    out -> {
+                        nameServer.collectMetrics(out);
+                        broker.metrics().collect(out);
+                    });
             done = true;
             String bindAddress = brokerConfig.bindAddress();
             return new StandaloneServer(
@@ -69,7 +104,8 @@ public final class StandaloneServer implements AutoCloseable {
                     localAddress(bindAddress) + ':' + nameServer.port(),
                     List.of(
                             NamesrvMain.bootLine(bindAddress, nameServer),
-                            BrokerMain.bootLine(brokerConfig, broker)));
+                            BrokerMain.bootLine(brokerConfig, broker)),
+                    monitoring.url());
         } finally {
             if (!done) {
                 parts.close();
@@ -102,6 +138,11 @@ public final class StandaloneServer implements AutoCloseable {
     /** The lines that scripts wait for, one per server. */
     public List<String> bootLines() {
         return bootLines;
+    }
+
+    /** A line that says where the metrics are, if the port is open. */
+    Optional<String> metricsLine() {
+        return monitoringUrl.map(url -> "Metrics: " + url + "/metrics");
     }
 
     /** Stops the Broker, then the NameServer. */

@@ -40,7 +40,9 @@ public final class ServerProcess implements AutoCloseable {
         this.port = port;
         this.javaOptions = javaOptions;
         this.configFile = folder.resolve(script + ".conf");
-        write(configFile, settings);
+        Map<String, String> all = new TreeMap<>(settings);
+        all.putIfAbsent("metricsPromExporterPort", "0"); // the default port belongs to no test
+        write(configFile, all);
     }
 
     /** A NameServer that is ready. */

@@ -1,20 +1,20 @@
 package io.apogeemq.logging;
 
-import java.util.Random;
-import java.util.ArrayList;
-import java.nio.charset.StandardCharsets;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.WireJson;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.WireJson;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -6,7 +6,6 @@ import static io.apogeemq.common.config.ConfigKey.integer;
 import static io.apogeemq.common.config.ConfigKey.path;
 import static io.apogeemq.common.config.ConfigKey.string;
 
-import io.apogeemq.remoting.server.ExporterKeys;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.common.config.ConfigKey;
@@ -19,6 +18,7 @@ import io.apogeemq.namesrv.controller.ControllerConfig;
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
 import io.apogeemq.namesrv.route.RouteRules;
 import io.apogeemq.remoting.server.ConnectionLimit;
+import io.apogeemq.remoting.server.ExporterKeys;
 import io.apogeemq.remoting.server.InFlightLimits;
 import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.transport.ConnectionOptions;

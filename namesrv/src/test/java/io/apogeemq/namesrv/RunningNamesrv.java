@@ -3,7 +3,6 @@ package io.apogeemq.namesrv;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.apogeemq.remoting.server.Health;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.client.ClientConfig;
@@ -19,6 +18,7 @@ import io.apogeemq.remoting.protocol.route.GetRouteInfoRequestHeader;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
 import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.nio.file.Path;

@@ -33,7 +33,9 @@ public final class Samples implements Consumer<MetricSnapshot> {
                                                         it.getValue()
                                                                 .equals(
                                                                         point.getLabels()
-                                                                                .get(it.getName()))))
+                                                                                .get(
+                                                                                        it
+                                                                                                .getName()))))
                 .map(Samples::value)
                 .toList();
     }

@@ -2,19 +2,19 @@ package io.apogeemq.namesrv.controller;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.remoting.server.Health;
-import java.util.Optional;
 import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.namesrv.controller.raft.Consensus;
 import io.apogeemq.namesrv.controller.raft.RaftNode;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.server.PortUnavailable;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
@@ -121,7 +121,8 @@ public final class ControllerServer implements AutoCloseable {
                 .start();
         raft.start(elections);
         elections.start();
-        monitor = new ControllerMonitor(config.raft(), raft, heartbeats, elections, machine.clock());
+        monitor =
+                new ControllerMonitor(config.raft(), raft, heartbeats, elections, machine.clock());
         log.info(
                 "controller started group={} id={} members={}",
                 config.raft().group(),

@@ -1,8 +1,8 @@
 package io.apogeemq.namesrv.controller;
 
-import io.apogeemq.namesrv.controller.ControllerStatus.Outcomes;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.namesrv.controller.ControllerStatus.Outcomes;
 import io.apogeemq.namesrv.controller.model.Answer;
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.namesrv.controller.model.Command;

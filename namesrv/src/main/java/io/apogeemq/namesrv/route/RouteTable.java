@@ -1,8 +1,8 @@
 package io.apogeemq.namesrv.route;
 
-import io.apogeemq.namesrv.route.RegistryStatus.BrokerName;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.namesrv.route.RegistryStatus.BrokerName;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
@@ -54,7 +54,9 @@ public final class RouteTable {
         Map<String, BrokerName> names = new HashMap<>();
         liveness.departed()
                 .clusters()
-                .forEach((name, cluster) -> names.put(name, new BrokerName(cluster, name, false, 0)));
+                .forEach(
+                        (name, cluster) ->
+                                names.put(name, new BrokerName(cluster, name, false, 0)));
         now.groups().forEach((name, group) -> names.put(name, group.status()));
         return new RegistryStatus(
                 liveness.count(),

@@ -1,0 +1,101 @@
+package io.apogeemq.monitoring;
+
+import io.prometheus.metrics.config.EscapingScheme;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.instrumentation.jvm.JvmBufferPoolMetrics;
+import io.prometheus.metrics.instrumentation.jvm.JvmClassLoadingMetrics;
+import io.prometheus.metrics.instrumentation.jvm.JvmGarbageCollectorMetrics;
+import io.prometheus.metrics.instrumentation.jvm.JvmMemoryMetrics;
+import io.prometheus.metrics.instrumentation.jvm.JvmRuntimeInfoMetric;
+import io.prometheus.metrics.instrumentation.jvm.JvmThreadsMetrics;
+import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.InfoSnapshot;
+import io.prometheus.metrics.model.snapshots.InfoSnapshot.InfoDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricMetadata;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Properties;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Writes the metrics of the process and of its servers in Prometheus' text format. Each family is
+ * written as soon as it is measured, since those of a large broker together would fill the heap.
+ *
+ * <p>Threads: one at a time.
+ */
+final class Exposition {
+    static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
+
+    private static final String BUILD_FILE =
+            "/META-INF/maven/io.apogeemq/apogeemq-common/pom.properties";
+
+    private final PrometheusTextFormatWriter format = PrometheusTextFormatWriter.create();
+    private final PrometheusRegistry jvm = new PrometheusRegistry();
+    private final BooleanSupplier isReady;
+    private final MetricSource servers;
+
+    Exposition(BooleanSupplier isReady, MetricSource servers) {
+        this.isReady = isReady;
+        this.servers = servers;
+        // Not all of JvmMetrics: it would listen to every collection, also between scrapes.
+        ProcessMetrics.builder().register(jvm);
+        JvmRuntimeInfoMetric.builder().register(jvm);
+        JvmMemoryMetrics.builder().register(jvm);
+        JvmBufferPoolMetrics.builder().register(jvm);
+        JvmGarbageCollectorMetrics.builder().register(jvm);
+        JvmThreadsMetrics.builder().register(jvm);
+        JvmClassLoadingMetrics.builder().register(jvm);
+    }
+
+    void writeTo(OutputStream out) throws IOException {
+        write(MetricSnapshots.of(buildInfo(), readiness()), out);
+        write(jvm.scrape(), out);
+        try {
+            servers.collect(
+                    family -> {
+                        try {
+                            write(MetricSnapshots.of(family), out);
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    });
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /** All our names are plain ASCII, and the other schemes copy every sample. */
+    private void write(MetricSnapshots families, OutputStream out) throws IOException {
+        format.write(out, families, EscapingScheme.ALLOW_UTF8);
+    }
+
+    private static MetricSnapshot buildInfo() throws IOException {
+        Properties build = new Properties();
+        try (InputStream file = Exposition.class.getResourceAsStream(BUILD_FILE)) {
+            if (file != null) { // only jars have it
+                build.load(file);
+            }
+        }
+        Labels labels = Labels.of("version", build.getProperty("version", "unknown"));
+        return new InfoSnapshot(
+                new MetricMetadata("apogee_build", "The release that runs."),
+                List.of(new InfoDataPointSnapshot(labels)));
+    }
+
+    private MetricSnapshot readiness() {
+        return new GaugeSnapshot(
+                new MetricMetadata("apogee_server_ready", "1 if /readyz answers 200, else 0."),
+                List.of(
+                        new GaugeDataPointSnapshot(
+                                isReady.getAsBoolean() ? 1 : 0, Labels.EMPTY, null)));
+    }
+}

@@ -1,0 +1,130 @@
+package io.apogeemq.monitoring;
+
+import io.apogeemq.common.config.ConfigKey;
+import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.http.HttpLimits;
+import io.apogeemq.http.HttpPortUnavailable;
+import io.apogeemq.http.HttpServer;
+import io.apogeemq.http.Response;
+import io.apogeemq.http.Routes;
+import io.apogeemq.logging.ControlCharacters;
+import io.apogeemq.remoting.server.ExporterKeys;
+import io.apogeemq.remoting.server.Health;
+import io.apogeemq.remoting.transport.EventLoops;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves metrics and health of this process. It opens before the servers start, so that a supervisor
+ * sees a process that is alive and not ready during a long recovery.
+ *
+ * <p>Threads: opened and closed by one thread; close it before its {@link EventLoops}.
+ */
+public final class MonitoringPort implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(MonitoringPort.class);
+    private static final String ADVICE = "set metricsPromExporterPort and metricsPromExporterHost";
+
+    private final HttpServer http;
+    private volatile Servers servers;
+    private Optional<String> url = Optional.empty();
+
+    private record Servers(Supplier<Health> health, MetricSource metrics) {}
+
+    /** The operator has chosen an address on which the process can't listen. */
+    public static final class Unavailable extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private Unavailable(HttpPortUnavailable cause) {
+            super(cause.getMessage() + "; " + ADVICE + " to a free address", cause);
+        }
+    }
+
+    /**
+     * Creates a port that is not open.
+     *
+     * @param starting the reason why the process is not ready, until {@link #watch} is called
+     */
+    public MonitoringPort(EventLoops loops, String starting) {
+        this.servers = new Servers(() -> Health.notReady(starting), out -> {});
+        Scrapes scrapes =
+                new Scrapes(
+                        () -> servers.health().get().isReady(),
+                        out -> servers.metrics().collect(out));
+        Routes routes =
+                new Routes()
+                        .get("/metrics", request -> scrapes.response())
+                        .get("/healthz", request -> liveness())
+                        .get("/readyz", request -> readiness());
+        this.http = new HttpServer("monitoring", loops, HttpLimits.SMALL, routes);
+    }
+
+    /** Opens the port of these settings, with the default of its key. */
+    public void open(ConfigValues values, ConfigKey portKey) {
+        open(values, portKey, values.intOf(portKey));
+    }
+
+    /**
+     * Opens the port of these settings, unless they switch it off. If the default port is taken, the
+     * process goes on without one.
+     *
+     * @throws Unavailable if a port that the settings name can't be opened
+     */
+    public void open(ConfigValues values, ConfigKey portKey, int defaultPort) {
+        if (!ExporterKeys.isEnabled(values)) {
+            return;
+        }
+        String host = ExporterKeys.host(values);
+        try {
+            http.start(host, values.isSet(portKey) ? values.intOf(portKey) : defaultPort);
+        } catch (HttpPortUnavailable e) {
+            if (values.isSet(portKey)) {
+                throw new Unavailable(e);
+            }
+            log.warn("no metrics and health checks: {}; {}", e.getMessage(), ADVICE);
+            return;
+        }
+        String hostInUrl = host.contains(":") ? '[' + host + ']' : host;
+        url = Optional.of("http://" + hostInUrl + ':' + http.port());
+        log.info("serving metrics and health checks url={}/metrics", url.get());
+        if (!new InetSocketAddress(host, 0).getAddress().isLoopbackAddress()) {
+            log.warn(
+                    "anybody who can reach {} can read the names of topics, groups and brokers;"
+                            + " limit access with a firewall",
+                    url.get());
+        }
+    }
+
+    /** Reports on the servers, which have started. */
+    public void watch(Supplier<Health> health, MetricSource metrics) {
+        servers = new Servers(health, metrics);
+    }
+
+    /** Scheme, host and port, if it is open. */
+    public Optional<String> url() {
+        return url;
+    }
+
+    private Response liveness() {
+        Health health = servers.health().get();
+        return answer(health.isAlive(), health.reason());
+    }
+
+    private Response readiness() {
+        Health health = servers.health().get();
+        return answer(health.isReady(), health.reason());
+    }
+
+    private static Response answer(boolean isGood, String reason) {
+        String line = ControlCharacters.escape(reason) + '\n';
+        return (isGood ? Response.text(200, "ok: " + line) : Response.text(503, line))
+                .withHeader("Cache-Control", "no-store");
+    }
+
+    @Override
+    public void close() {
+        http.close();
+    }
+}
