@@ -39,7 +39,7 @@ class LogFilesTest {
     }
 
     @Test
-    void jsonLinesKeepAnyTextExactAndShowNoControlCharacter() throws IOException {
+    void jsonLinesKeepAnyTextExactAndShowNoControlCharacter() throws Exception {
         long seed = System.nanoTime();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
@@ -57,7 +57,9 @@ class LogFilesTest {
             failure.addSuppressed(new IOException(text));
             context.getLogger("test").warn("client={}", text, failure);
         }
-        context.getLogger("test").info("plain");
+        Thread quoted = new Thread(() -> context.getLogger("test").info("plain"), "a\"b");
+        quoted.start();
+        quoted.join(60_000);
         context.stop();
 
         List<String> lines = Files.readAllLines(directory.resolve("broker.log"));
@@ -71,9 +73,8 @@ class LogFilesTest {
             assertTrue(line.chars().noneMatch(c -> Character.isISOControl(c) || c == 0x202E), line);
         }
         assertEquals(
-                "{\"timestamp\":0,\"level\":\"INFO\",\"threadName\":\""
-                        + Thread.currentThread().getName()
-                        + "\",\"loggerName\":\"test\",\"formattedMessage\":\"plain\",\"throwable\":null}",
+                "{'timestamp':0,'level':'INFO','loggerName':'test','formattedMessage':'plain','throwable':null,'threadName':'a\\'b'}"
+                        .replace('\'', '"'),
                 lines.get(texts.size()).replaceFirst("[0-9]{13}", "0"));
     }
 
