@@ -5,6 +5,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.time.format.ResolverStyle;
 import java.util.Locale;
 import java.util.OptionalLong;
 
@@ -19,7 +20,8 @@ public final class TimeText {
     private static final DateTimeFormatter MILLIS =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss,SSS", Locale.ROOT);
     private static final DateTimeFormatter TYPED =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd'#'HH:mm:ss:SSS", Locale.ROOT);
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'#'HH:mm:ss:SSS", Locale.ROOT)
+                    .withResolverStyle(ResolverStyle.STRICT); // else February 31 is its last day
 
     private TimeText() {}
 

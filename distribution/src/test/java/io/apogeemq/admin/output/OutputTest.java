@@ -93,6 +93,9 @@ class OutputTest {
         assertEquals(OptionalLong.of(1234), TimeText.parse("1234", 0));
         assertEquals(OptionalLong.of(99), TimeText.parse("now", 99));
         assertEquals(OptionalLong.empty(), TimeText.parse("yesterday", 0));
+        assertEquals(OptionalLong.empty(), TimeText.parse("2026-02-31#00:00:00:000", 0));
+        assertEquals(OptionalLong.empty(), TimeText.parse("2026-02-29#00:00:00:000", 0));
+        assertTrue(TimeText.parse("2028-02-29#00:00:00:000", 0).isPresent());
         assertEquals("2026-01-31 23:59:58", TimeText.seconds(millis));
         assertEquals("2026-01-31 23:59:58,007", TimeText.millis(millis));
     }
