@@ -1,11 +1,13 @@
 package io.apogeemq.admin.flow;
 
 import io.apogeemq.admin.Command;
+import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.client.admin.FlowControl;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.GroupName;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +83,14 @@ public final class PauseGroup {
         String retries = GroupName.retryTopic(group);
         Targets targets = FlowTargets.masters(call);
         FlowTargets.requireGroup(call, targets, group);
+        if (targets.addresses().stream().noneMatch(it -> mayKnow(call, it, group, topic))) {
+            throw new CommandFailed(
+                    "topic '"
+                            + topic
+                            + "' does not exist, and group '"
+                            + group
+                            + "' is not paused on it; 'mqadmin topicList' lists topics");
+        }
         FlowControl flow = call.admin().flowControl();
         Map<String, SortedSet<String>> paused = new TreeMap<>();
         targets.each(
@@ -94,6 +104,16 @@ public final class PauseGroup {
                     paused.put(address, left);
                 });
         report(call, targets, group, paused);
+    }
+
+    /** Brokers accept any topic here, so a mistyped name would look like a success. */
+    private static boolean mayKnow(Invocation call, String address, String group, String topic) {
+        try {
+            return call.admin().flowControl().pausedTopics(address, group).contains(topic)
+                    || call.admin().cluster().contents(address).topics().containsKey(topic);
+        } catch (MqException e) {
+            return true; // the change reports this broker
+        }
     }
 
     private static void report(
