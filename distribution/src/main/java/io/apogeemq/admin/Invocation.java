@@ -3,11 +3,10 @@ package io.apogeemq.admin;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.client.admin.AdminClient;
-import io.apogeemq.client.admin.Cluster;
-import io.apogeemq.client.admin.Controllers;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.WireJson;
 import java.io.PrintStream;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -24,6 +23,8 @@ import java.util.function.Supplier;
  * <p>Threads: confined to the main thread.
  */
 public final class Invocation implements AutoCloseable {
+    static final String NO_NAME_SERVER = "no NameServer address; add -n host:9876 or set the environment variable NAMESRV_ADDR";
+
     private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -60,35 +61,35 @@ public final class Invocation implements AutoCloseable {
     /** Addresses of the NameServers, {@code host:port;host:port}. */
     public String nameServers() {
         if (nameServers.isEmpty()) {
-            throw new UsageProblem(
-                    "no NameServer address; add -n host:9876 or set the environment variable"
-                            + " NAMESRV_ADDR");
+            throw new UsageProblem(NO_NAME_SERVER);
         }
         return nameServers;
     }
 
-    /** The cluster's client, created on first use. */
+    /**
+     * The cluster's client, created on first use. A command line that names the address of a broker or
+     * controller needs no NameServer until the command asks one; a command that does so after a change
+     * calls {@link #nameServers()} first.
+     */
     public AdminClient admin() {
         if (admin == null) {
-            admin = AdminClient.connect(nameServers());
+            Optional<String> server = nameServers.isEmpty() ? namedServer() : Optional.empty();
+            admin = server.map(AdminClient::direct).orElseGet(() -> AdminClient.connect(nameServers()));
         }
         return admin;
     }
 
-    /** For commands that talk only to their {@link Targets}: with one broker, no NameServer. */
-    public Cluster brokers() {
-        if (admin == null && nameServers.isEmpty() && arguments.has("brokerAddr")) {
-            admin = AdminClient.connect(arguments.require("brokerAddr"));
+    /** {@code --broker} is an address in some of RocketMQ's commands, and a name in others. */
+    private Optional<String> namedServer() {
+        Optional<String> server =
+                arguments
+                        .text("brokerAddr")
+                        .or(() -> arguments.text("controllerAddress"))
+                        .or(() -> arguments.text("broker").filter(it -> it.contains(":")));
+        if (server.isPresent() && !server.get().contains(":")) {
+            throw new UsageProblem("'" + server.get() + "' must be an address, host:port");
         }
-        return admin().cluster();
-    }
-
-    /** For commands that talk only to {@code --controllerAddress}, and so need no NameServer. */
-    public Controllers controllers() {
-        if (admin == null) {
-            admin = AdminClient.connect(arguments().require("controllerAddress"));
-        }
-        return admin.controllers();
+        return server;
     }
 
     /** Standard output, for commands that print progressively. */

@@ -1,6 +1,7 @@
 package io.apogeemq.admin;
 
 import io.apogeemq.admin.output.EscapingOutput;
+import io.apogeemq.client.admin.NoNameServerException;
 import io.apogeemq.common.error.MqException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -96,15 +97,21 @@ public final class MqAdmin {
             command.action().accept(call);
             return call.exitCode();
         } catch (UsageProblem e) {
-            complain(command.name() + ": " + e.getMessage());
-            complain("see 'mqadmin help " + command.name() + "'");
-            return INVALID_USAGE;
+            return invalidUsage(command, e.getMessage());
+        } catch (NoNameServerException e) {
+            return invalidUsage(command, Invocation.NO_NAME_SERVER);
         } catch (CommandFailed | MqException e) {
             return failed(command, e.getMessage(), e, isVerbose);
         } catch (RuntimeException e) { // the boundary of the program
             String text = "unexpected " + e.getClass().getSimpleName() + ": " + e.getMessage();
             return failed(command, text, e, isVerbose);
         }
+    }
+
+    private int invalidUsage(Command command, String problem) {
+        complain(command.name() + ": " + problem);
+        complain("see 'mqadmin help " + command.name() + "'");
+        return INVALID_USAGE;
     }
 
     private int failed(Command command, String text, RuntimeException e, boolean isVerbose) {

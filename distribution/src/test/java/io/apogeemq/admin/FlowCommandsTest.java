@@ -70,7 +70,35 @@ class FlowCommandsTest {
     }
 
     @Test
+    void aPauseCanBeEndedTwiceAndAfterItsTopicIsDeleted() {
+        done("updateSubGroup -c DefaultCluster -g audit");
+        CommandServer.createTopic(server, "Gone", 1);
+        done("pauseGroup -g audit -t Gone");
+        done("deleteTopic -c DefaultCluster -t Gone");
+
+        assertTrue(done("resumeGroup -g audit -t Gone").endsWith("is not paused\n"));
+        assertTrue(done("resumeGroup -g audit -t Orders").endsWith("is not paused\n"));
+    }
+
+    @Test
+    void changesOfOneBrokerNeedNoNameServer() {
+        String broker = CommandLineRun.words(done("clusterList").lines().toList().get(1)).get(3);
+
+        assertDone(CommandLineRun.of("updateTopic", "-b", broker, "-t", "Direct"));
+        assertDone(CommandLineRun.of("updateSubGroup", "-b", broker, "-g", "direct"));
+        assertDone(CommandLineRun.of("pauseGroup", "-b", broker, "-g", "direct", "-t", "Direct"));
+        assertDone(CommandLineRun.of("resumeGroup", "-b", broker, "-g", "direct", "-t", "Direct"));
+        assertDone(CommandLineRun.of("deleteSubGroup", "-b", broker, "-g", "direct"));
+
+        var ordered = CommandLineRun.of("updateTopic", "-b", broker, "-t", "Fifo", "-o", "true");
+        assertEquals(2, ordered.exitCode());
+        assertTrue(ordered.err().contains("no NameServer address"), ordered.err());
+        assertFalse(done("topicList").contains("Fifo"));
+    }
+
+    @Test
     void mistakesAreNamed() {
+        assertProblem("resumeGroup -g billing -t Ordrs", "topic 'Ordrs' does not exist");
         assertProblem("pauseGroup -g biling -t Orders", "group 'biling' does not exist");
         assertProblem("pauseGroup -g billing -t Ordrs", "Ordrs");
         assertProblem("updateQuota -g biling --messages 1", "group 'biling' does not exist");

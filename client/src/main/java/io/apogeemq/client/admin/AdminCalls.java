@@ -1,6 +1,7 @@
 package io.apogeemq.client.admin;
 
 import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.client.connection.NameServers;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.ClientException;
 import io.apogeemq.client.error.TimedOutException;
@@ -28,15 +29,32 @@ final class AdminCalls {
 
     private final ClientConnections connections;
     private final Duration timeout;
+    private final boolean hasNameServers;
 
     AdminCalls(ClientConnections connections, Duration timeout) {
+        this(connections, timeout, true);
+    }
+
+    AdminCalls(ClientConnections connections, Duration timeout, boolean hasNameServers) {
+        this.hasNameServers = hasNameServers;
         this.connections = connections;
         this.timeout = timeout;
     }
 
     /** Addresses of all NameServers, for error messages. */
     String nameServers() {
-        return connections.nameServers().addresses();
+        return requireNameServers().addresses();
+    }
+
+    List<String> nameServerList() {
+        return requireNameServers().addressList();
+    }
+
+    private NameServers requireNameServers() {
+        if (!hasNameServers) {
+            throw new NoNameServerException();
+        }
+        return connections.nameServers();
     }
 
     /**
@@ -87,12 +105,12 @@ final class AdminCalls {
      * response.
      */
     RemotingCommand answerOfNameServers(String what, Supplier<RemotingCommand> request) {
-        return await(what, nameServers(), connections.nameServers().call(request));
+        return await(what, nameServers(), requireNameServers().call(request));
     }
 
     /** Sends a request to every NameServer; tries all before throwing the first error. */
     void tellNameServers(String what, Supplier<RemotingCommand> request) {
-        List<String> addresses = connections.nameServers().addressList();
+        List<String> addresses = nameServerList();
         ClientException first = null;
         for (String address : addresses) {
             try {

@@ -42,10 +42,10 @@ public final class AdminClient implements AutoCloseable {
     private final CopyJobs copyJobs;
     private final Growth growth;
 
-    private AdminClient(ClientConnections connections, boolean ownsConnections, Duration timeout) {
+    private AdminClient(ClientConnections connections, boolean ownsConnections, AdminCalls calls) {
         this.connections = requireNonNull(connections, "connections");
         this.ownsConnections = ownsConnections;
-        this.calls = new AdminCalls(connections, requireNonNull(timeout, "timeout"));
+        this.calls = calls;
         this.cluster = new Cluster(calls);
         this.controllers = new Controllers(calls);
         this.topics = new Topics(calls);
@@ -66,19 +66,33 @@ public final class AdminClient implements AutoCloseable {
      * @param nameServers {@code host:port;host:port}
      */
     public static AdminClient connect(String nameServers) {
-        return new AdminClient(
+        return owning(nameServers, true);
+    }
+
+    /**
+     * Creates a client for operations that take the address of a broker or controller. The others
+     * throw {@link NoNameServerException}.
+     *
+     * @param server {@code host:port} of one of those servers
+     */
+    public static AdminClient direct(String server) {
+        return owning(server, false);
+    }
+
+    private static AdminClient owning(String servers, boolean areNameServers) {
+        ClientConnections connections =
                 ClientConnections.builder()
-                        .nameServers(nameServers)
+                        .nameServers(servers)
                         .name("admin")
                         .requestTimeout(DEFAULT_TIMEOUT)
-                        .build(),
-                true,
-                DEFAULT_TIMEOUT);
+                        .build();
+        return new AdminClient(
+                connections, true, new AdminCalls(connections, DEFAULT_TIMEOUT, areNameServers));
     }
 
     /** Creates a client that uses the caller's connections. */
     public static AdminClient over(ClientConnections connections, Duration timeout) {
-        return new AdminClient(connections, false, timeout);
+        return new AdminClient(connections, false, new AdminCalls(connections, requireNonNull(timeout, "timeout")));
     }
 
     /** The connections, to share with producers and consumers. */

@@ -68,7 +68,7 @@ public final class BrokerStatus {
             String line) {
         Targets targets = Targets.of(call);
         Map<String, SortedMap<String, String>> byAddress = new TreeMap<>();
-        targets.each(address -> byAddress.put(address, question.apply(call.brokers(), address)));
+        targets.each(address -> byAddress.put(address, question.apply(call.admin().cluster(), address)));
         call.answer(
                 json -> {
                     json.beginObject().name("brokers").beginObject();

@@ -39,7 +39,7 @@ public final class CleanBrokerMetadata {
         if (!ids.matches("\\d+(;\\d+)*")) {
             throw new UsageProblem("-b '" + ids + "' must be ids separated by ';', e.g. '1;2'");
         }
-        call.controllers()
+        call.admin().controllers()
                 .forgetBrokers(
                         call.arguments().require("controllerAddress"),
                         call.arguments().require("clusterName"),

@@ -56,7 +56,7 @@ public final class CleanUp {
     private static void run(Invocation call, BiConsumer<Cluster, String> action) {
         boolean isNamed = call.arguments().has("brokerAddr") || call.arguments().has("clusterName");
         Targets targets = isNamed ? Targets.of(call) : Targets.ofEveryCluster(call);
-        targets.each(address -> action.accept(call.brokers(), address));
+        targets.each(address -> action.accept(call.admin().cluster(), address));
         targets.requireAll();
         call.answer(
                 json -> {

@@ -20,7 +20,7 @@ public final class ControllerMembers {
                 "show the controllers and their leader",
                 options(),
                 List.of("-a localhost:9878"),
-                call -> print(call, call.controllers().metadata(controller(call))));
+                call -> print(call, call.admin().controllers().metadata(controller(call))));
     }
 
     public static Command add() {
@@ -60,12 +60,12 @@ public final class ControllerMembers {
     private static void runAdd(Invocation call) {
         String id = call.arguments().require("id");
         String address = call.arguments().require("peerAddress");
-        print(call, call.controllers().add(controller(call), id, address));
+        print(call, call.admin().controllers().add(controller(call), id, address));
     }
 
     private static void runRemove(Invocation call) {
         String id = call.arguments().require("id");
-        print(call, call.controllers().remove(controller(call), id));
+        print(call, call.admin().controllers().remove(controller(call), id));
     }
 
     private static void print(Invocation call, ControllerMetadataResponseHeader group) {

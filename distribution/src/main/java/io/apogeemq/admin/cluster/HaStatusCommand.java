@@ -34,7 +34,7 @@ public final class HaStatusCommand {
     private static void show(Invocation call) {
         Targets targets = Targets.withSlaves(call);
         Map<String, HaStatus> byAddress = new TreeMap<>();
-        targets.each(address -> byAddress.put(address, call.brokers().haStatus(address)));
+        targets.each(address -> byAddress.put(address, call.admin().cluster().haStatus(address)));
         call.answer(
                 json -> json.beginObject().objectsByName("brokers", byAddress).endObject(),
                 out -> byAddress.forEach((address, status) -> print(out, address, status)));

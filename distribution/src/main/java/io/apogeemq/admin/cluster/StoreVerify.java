@@ -62,17 +62,17 @@ public final class StoreVerify {
 
     private static VerifyStoreStatus result(Invocation call, String address) {
         if (call.arguments().has("stop")) {
-            return call.brokers().stopStoreVerify(address);
+            return call.admin().cluster().stopStoreVerify(address);
         }
         if (call.arguments().has("status")) {
-            return call.brokers().storeVerifyStatus(address);
+            return call.admin().cluster().storeVerifyStatus(address);
         }
         long run =
-                call.brokers()
+                call.admin().cluster()
                         .startStoreVerify(address, ReadRate.bytesPerSecond(call.arguments()))
                         .run();
         return call.await(
-                () -> call.brokers().storeVerifyStatus(address),
+                () -> call.admin().cluster().storeVerifyStatus(address),
                 status -> status.run() >= run && !status.running(),
                 status -> progress(address, status));
     }

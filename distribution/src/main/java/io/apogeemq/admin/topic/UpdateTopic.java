@@ -66,6 +66,9 @@ public final class UpdateTopic {
     private static void run(Invocation call) {
         TopicConfig config = config(call.arguments());
         String attributes = call.arguments().text("attributes").orElse("");
+        if (config.order()) {
+            call.nameServers(); // fails before the topic is changed
+        }
         Targets targets = Targets.of(call);
         targets.each(
                 address -> {
