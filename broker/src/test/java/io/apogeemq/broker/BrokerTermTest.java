@@ -57,6 +57,8 @@ class BrokerTermTest {
                     VERIFY_STORE VIEW_BROKER_STATS_DATA VIEW_MESSAGE_BY_ID
                     GET_GROWTH_PLANS GET_LAG UPDATE_AND_GET_GROUP_FORBIDDEN
                     LIST_GROUP_SUMMARIES
+                    CLEAN_UNUSED_TOPIC INVOKE_BROKER_TO_GET_CONSUMER_STATUS QUERY_CONSUME_QUEUE
+                    QUERY_CONSUME_TIME_SPAN
                     """);
     private static final Set<String> MASTER_ON_IO =
             names(

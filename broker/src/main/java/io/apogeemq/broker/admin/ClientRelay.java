@@ -10,28 +10,41 @@ import io.apogeemq.broker.query.ViewMessageProcessor;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.MessageId;
+import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.ConsumeMessageDirectlyRequestHeader;
+import io.apogeemq.remoting.protocol.admin.ConsumerStatus;
 import io.apogeemq.remoting.protocol.admin.GetConsumerRunningInfoRequestHeader;
+import io.apogeemq.remoting.protocol.admin.GetConsumerStatusRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.remoting.transport.RemotingException;
 import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.file.MappedSlice;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Relays administrative requests to the client that can answer them, over its open connection:
- * GET_CONSUMER_RUNNING_INFO (307) and CONSUME_MESSAGE_DIRECTLY (309).
+ * GET_CONSUMER_RUNNING_INFO (307), CONSUME_MESSAGE_DIRECTLY (309) and
+ * INVOKE_BROKER_TO_GET_CONSUMER_STATUS (223).
  *
  * <p>Threads: the admin executor; the client's io thread forwards the response, nobody blocks.
  */
 public final class ClientRelay {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** Below the 5 s that tools wait, so that one silent member does not hide the others. */
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(4);
 
     private final ConsumerGroups consumers;
     private final GroupConfigs groups;
@@ -82,6 +95,55 @@ public final class ClientRelay {
                 RemotingCommand.request(
                         RequestCode.CONSUME_MESSAGE_DIRECTLY, header, record(asked.msgId())),
                 reply);
+    }
+
+    /**
+     * Handles INVOKE_BROKER_TO_GET_CONSUMER_STATUS (223): asks one member, or all at once, for its
+     * offsets. Members that don't answer are named in the remark; it fails if none does.
+     */
+    public void offsetsOfMembers(RemotingCommand request, Reply reply) {
+        var asked = GetConsumerStatusRequestHeader.read(request.fields());
+        List<ConsumerMember> members =
+                asked.clientId().isEmpty()
+                        ? List.copyOf(consumers.find(asked.group()).members())
+                        : List.of(member(asked.group(), asked.clientId()));
+        if (members.isEmpty()) {
+            reply.fail(ResponseCode.SYSTEM_ERROR, "No Any Consumer online in the consumer group: [" + asked.group() + "]");
+            return;
+        }
+        Map<String, SortedMap<MessageQueue, Long>> offsets = new ConcurrentHashMap<>();
+        CompletableFuture.allOf(
+                        members.stream()
+                                .map(member -> offsetsOf(member, asked).thenAccept(table -> offsets.put(member.clientId(), table)))
+                                .toArray(CompletableFuture[]::new))
+                .whenComplete((all, failure) -> answerOffsets(members, offsets, reply));
+    }
+
+    private static CompletableFuture<SortedMap<MessageQueue, Long>> offsetsOf(ConsumerMember member, GetConsumerStatusRequestHeader asked) {
+        return member.connection()
+                .call(RemotingCommand.request(RequestCode.GET_CONSUMER_STATUS_FROM_CLIENT, asked), STATUS_TIMEOUT)
+                .thenApply(
+                        answer -> {
+                            try {
+                            if (answer.code() != ResponseCode.SUCCESS) {
+                                throw new RequestRefused(answer.code(), answer.remark());
+                            }
+                            return ConsumerStatus.fromJson(answer.bodyBytes()).messageQueueTable();
+                            } finally {
+                                answer.release();
+                            }
+                        });
+    }
+
+    private static void answerOffsets(List<ConsumerMember> members, Map<String, SortedMap<MessageQueue, Long>> offsets, Reply reply) {
+        List<String> silent = members.stream().map(ConsumerMember::clientId).filter(id -> !offsets.containsKey(id)).toList();
+        String remark = silent.isEmpty() ? null : "consumers " + silent + " did not report their offsets";
+        if (offsets.isEmpty()) {
+            reply.fail(ResponseCode.SYSTEM_ERROR, remark);
+        } else {
+            byte[] body = new ConsumerStatus(new TreeMap<>(), offsets).toJson();
+            reply.send(RemotingCommand.response(ResponseCode.SUCCESS, remark, null, body));
+        }
     }
 
     private ConsumerMember member(String group, String clientId) {

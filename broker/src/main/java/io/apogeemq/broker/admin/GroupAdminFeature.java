@@ -12,9 +12,12 @@ import static io.apogeemq.remoting.code.RequestCode.GET_CONSUMER_CONNECTION_LIST
 import static io.apogeemq.remoting.code.RequestCode.GET_CONSUMER_RUNNING_INFO;
 import static io.apogeemq.remoting.code.RequestCode.GET_PRODUCER_CONNECTION_LIST;
 import static io.apogeemq.remoting.code.RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG;
+import static io.apogeemq.remoting.code.RequestCode.INVOKE_BROKER_TO_GET_CONSUMER_STATUS;
 import static io.apogeemq.remoting.code.RequestCode.INVOKE_BROKER_TO_RESET_OFFSET;
 import static io.apogeemq.remoting.code.RequestCode.PREVIEW_CLONE_OFFSET;
 import static io.apogeemq.remoting.code.RequestCode.PREVIEW_RESET_OFFSET;
+import static io.apogeemq.remoting.code.RequestCode.QUERY_CONSUME_QUEUE;
+import static io.apogeemq.remoting.code.RequestCode.QUERY_CONSUME_TIME_SPAN;
 import static io.apogeemq.remoting.code.RequestCode.QUERY_SUBSCRIPTION_BY_CONSUMER;
 import static io.apogeemq.remoting.code.RequestCode.QUERY_TOPICS_BY_CONSUMER;
 import static io.apogeemq.remoting.code.RequestCode.QUERY_TOPIC_CONSUME_BY_WHO;
@@ -63,11 +66,16 @@ public final class GroupAdminFeature {
                         consumers, groups.configs(), topics.configs(), store, host.identity());
         host.serve(GET_CONSUMER_RUNNING_INFO, relay::runningInfo, ADMIN, ANY_ROLE);
         host.serve(CONSUME_MESSAGE_DIRECTLY, relay::consumeDirectly, ADMIN, ANY_ROLE);
+        host.serve(INVOKE_BROKER_TO_GET_CONSUMER_STATUS, relay::offsetsOfMembers, ADMIN, ANY_ROLE);
 
         var progress = new ProgressAdmin(consumers, offsets.committed(), host.identity());
         host.serve(QUERY_TOPIC_CONSUME_BY_WHO, progress::groupsOfTopic, ADMIN, ANY_ROLE);
         host.serve(QUERY_TOPICS_BY_CONSUMER, progress::topicsOfGroup, ADMIN, ANY_ROLE);
         host.serve(QUERY_SUBSCRIPTION_BY_CONSUMER, progress::subscription, ADMIN, ANY_ROLE);
+
+        var queues = new QueueAdmin(topics.configs(), consumers, offsets.committed(), store, host.identity().brokerName(), host.clock());
+        host.serve(QUERY_CONSUME_TIME_SPAN, queues::timeSpans, ADMIN, ANY_ROLE);
+        host.serve(QUERY_CONSUME_QUEUE, queues::entries, ADMIN, ANY_ROLE);
 
         var reset =
                 new OffsetReset(

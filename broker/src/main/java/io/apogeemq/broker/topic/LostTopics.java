@@ -28,11 +28,7 @@ final class LostTopics {
         store.queueCounts()
                 .forEach(
                         (topic, queues) -> {
-                            boolean isOrdinary =
-                                    !TopicName.isSystem(topic)
-                                            && !topic.startsWith(LIGHT_QUEUE_PREFIX)
-                                            && TopicName.problem(topic).isEmpty();
-                            if (isOrdinary
+                            if (isOrdinary(topic)
                                     && configured.find(topic).isEmpty()
                                     && !isDeleted.test(topic)) {
                                 topics.add(
@@ -48,5 +44,10 @@ final class LostTopics {
                     topic.readQueueNums());
         }
         return topics;
+    }
+
+    /** Whether queues of this name belong to a topic that users create. */
+    static boolean isOrdinary(String topic) {
+        return !TopicName.isSystem(topic) && !topic.startsWith(LIGHT_QUEUE_PREFIX) && TopicName.problem(topic).isEmpty();
     }
 }

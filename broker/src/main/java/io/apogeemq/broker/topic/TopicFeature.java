@@ -3,6 +3,7 @@ package io.apogeemq.broker.topic;
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.remoting.code.RequestCode.CLEAN_UNUSED_TOPIC;
 import static io.apogeemq.remoting.code.RequestCode.DELETE_TOPIC_IN_BROKER;
 import static io.apogeemq.remoting.code.RequestCode.GET_ALL_TOPIC_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER;
@@ -87,6 +88,8 @@ public final class TopicFeature {
         host.serve(GET_ALL_TOPIC_CONFIG, topics::all, ADMIN, ANY_ROLE);
         host.serve(GET_SYSTEM_TOPIC_LIST_FROM_BROKER, topics::systemTopics, ADMIN, ANY_ROLE);
         host.serve(GET_TOPIC_STATS_INFO, topics::stats, ADMIN, ANY_ROLE);
+        var unused = new UnusedQueues(configs, system, deletions, store, state.confirmations(), host.admin());
+        host.serve(CLEAN_UNUSED_TOPIC, unused::clean, ADMIN, ANY_ROLE);
     }
 
     public TopicConfigs configs() {
