@@ -30,6 +30,7 @@ public final class AdminClient implements AutoCloseable {
     private final boolean ownsConnections;
     private final AdminCalls calls;
     private final Cluster cluster;
+    private final NameServerAdmin nameServers;
     private final Controllers controllers;
     private final Topics topics;
     private final Groups groups;
@@ -47,6 +48,7 @@ public final class AdminClient implements AutoCloseable {
         this.ownsConnections = ownsConnections;
         this.calls = calls;
         this.cluster = new Cluster(calls);
+        this.nameServers = new NameServerAdmin(calls);
         this.controllers = new Controllers(calls);
         this.topics = new Topics(calls);
         this.groups = new Groups(calls, cluster, topics);
@@ -103,6 +105,11 @@ public final class AdminClient implements AutoCloseable {
     /** Operations on brokers. */
     public Cluster cluster() {
         return cluster;
+    }
+
+    /** Operations on single NameServers. */
+    public NameServerAdmin nameServers() {
+        return nameServers;
     }
 
     /** Operations on controllers, which elect masters. */

@@ -6,7 +6,11 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.admin.ConsumeQueueEntries;
+import io.apogeemq.remoting.protocol.admin.QueryConsumeQueueRequestHeader;
+import io.apogeemq.remoting.protocol.group.SubscriptionGroupList;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
+import io.apogeemq.remoting.protocol.namesrv.TopicList;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.remoting.protocol.offset.GetMaxOffsetRequestHeader;
@@ -14,14 +18,17 @@ import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.query.ViewMessageRequestHeader;
 import io.apogeemq.remoting.protocol.timer.TimerCheckpoint;
 import io.apogeemq.remoting.protocol.topic.GetTopicStatsInfoRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicConfigList;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
 import io.apogeemq.remoting.protocol.topic.TopicOffset;
 import io.apogeemq.remoting.protocol.topic.TopicStatsTable;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 
 /**
- * What one broker has stored, master or slave, to compare it with another. Threads and errors: see
+ * What one broker has stored, master or slave, to compare it with another or copy it there. Threads and errors: see
  * {@link AdminClient}.
  */
 public final class BrokerContents {
@@ -39,11 +46,36 @@ public final class BrokerContents {
                 .topics();
     }
 
+    /** The names that the broker reserves for its own topics. */
+    public Set<String> systemTopics() {
+        return Set.copyOf(TopicList.fromJson(table("system topics", RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER)).topicList());
+    }
+
     /** The settings of all consumer groups, by name. */
     public Map<String, SubscriptionGroupConfig> groups() {
         return SubscriptionGroupTable.fromJson(
                         table("groups", RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG))
                 .groups();
+    }
+
+    /**
+     * Creates or updates groups, all or none.
+     *
+     * @param groups their attributes are changes: {@code +name} sets, {@code -name} removes
+     */
+    public void updateGroups(List<SubscriptionGroupConfig> groups) {
+        calls.ask("creation of groups", address,
+                RemotingCommand.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST, CommandHeader.EMPTY, new SubscriptionGroupList(groups).toJson()));
+    }
+
+    /**
+     * Creates or updates topics, all or none.
+     *
+     * @param topics their attributes are changes: {@code +name} sets, {@code -name} removes
+     */
+    public void updateTopics(List<TopicConfig> topics) {
+        calls.ask("creation of topics", address,
+                RemotingCommand.request(RequestCode.UPDATE_AND_CREATE_TOPIC_LIST, CommandHeader.EMPTY, new TopicConfigList(topics).toJson()));
     }
 
     /** Committed offsets by {@code topic@group} and queue id. */
@@ -90,6 +122,11 @@ public final class BrokerContents {
                         new GetMaxOffsetRequestHeader(topic, queueId, false))
                 .fields()
                 .requireLong("offset");
+    }
+
+    /** Entries of a ConsumeQueue. */
+    public ConsumeQueueEntries entries(QueryConsumeQueueRequestHeader range) {
+        return ConsumeQueueEntries.fromJson(ask("entries of a queue of '" + range.topic() + "'", RequestCode.QUERY_CONSUME_QUEUE, range).body());
     }
 
     /** The bytes of the record that starts at an offset of the log. */

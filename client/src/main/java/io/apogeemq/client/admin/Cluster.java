@@ -4,10 +4,14 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.BrokerStatsData;
+import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
+import io.apogeemq.remoting.protocol.admin.GetConsumerRunningInfoRequestHeader;
 import io.apogeemq.remoting.protocol.admin.PropertiesText;
 import io.apogeemq.remoting.protocol.admin.VerifyStoreRequestHeader;
 import io.apogeemq.remoting.protocol.admin.VerifyStoreStatus;
 import io.apogeemq.remoting.protocol.admin.ViewBrokerStatsDataRequestHeader;
+import io.apogeemq.remoting.protocol.group.ConnectedProducer;
+import io.apogeemq.remoting.protocol.group.ProducerTable;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.protocol.replica.BrokerEpochs;
@@ -198,6 +202,27 @@ public final class Cluster {
                 brokerAddress,
                 RemotingCommand.request(
                         RequestCode.CLEAN_EXPIRED_CONSUMEQUEUE, CommandHeader.EMPTY));
+    }
+
+    /** Makes a broker delete the queues of topics that no longer exist. */
+    public void cleanUnusedTopics(String brokerAddress) {
+        calls.ask("deletion of queues without a topic of broker '" + brokerAddress + "'", brokerAddress,
+                RemotingCommand.request(RequestCode.CLEAN_UNUSED_TOPIC, CommandHeader.EMPTY));
+    }
+
+    /** The producers that are connected to a broker, by group. */
+    public SortedMap<String, List<ConnectedProducer>> producers(String brokerAddress) {
+        return new TreeMap<>(ProducerTable.fromJson(read("producers", brokerAddress, RequestCode.GET_ALL_PRODUCER_INFO)).data());
+    }
+
+    /**
+     * The state of a consumer that is connected to this broker.
+     *
+     * @param withStacks whether to include the stacks of its threads
+     */
+    public ConsumerRunningInfo consumerState(String brokerAddress, String group, String clientId, boolean withStacks) {
+        return ConsumerRunningInfo.fromJson(calls.ask("the state of client '" + clientId + "'", brokerAddress,
+                RemotingCommand.request(RequestCode.GET_CONSUMER_RUNNING_INFO, new GetConsumerRunningInfoRequestHeader(group, clientId, withStacks))).body());
     }
 
     /**

@@ -4,6 +4,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.admin.PropertiesText;
 import io.apogeemq.remoting.protocol.controller.CleanBrokerDataRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerMemberRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
@@ -11,6 +12,8 @@ import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 
 /**
  * Operations on the controllers, which elect the masters of broker groups. Any controller can be
@@ -60,12 +63,33 @@ public final class Controllers {
     /** Removes stopped members from a broker group. The ids are separated by ';', empty for all. */
     public void forgetBrokers(
             String controller, String clusterName, String brokerName, String ids) {
+        forgetBrokers(controller, clusterName, brokerName, ids, false);
+    }
+
+    /** The same, optionally also for members that still run. */
+    public void forgetBrokers(String controller, String clusterName, String brokerName, String ids, boolean evenIfAlive) {
         calls.ask(
                 "the removal of broker '" + brokerName + "' " + ids,
                 leader(controller),
                 RemotingCommand.request(
                         RequestCode.CLEAN_BROKER_DATA,
-                        new CleanBrokerDataRequestHeader(clusterName, brokerName, ids, false)));
+                        new CleanBrokerDataRequestHeader(clusterName, brokerName, ids, evenIfAlive)));
+    }
+
+    /** The effective settings of this one controller. */
+    public SortedMap<String, String> config(String controller) {
+        return PropertiesText.read(calls.ask("the settings of controller '" + controller + "'", controller,
+                RemotingCommand.request(RequestCode.GET_CONTROLLER_CONFIG, CommandHeader.EMPTY)).body());
+    }
+
+    /**
+     * Changes settings of this one controller.
+     *
+     * @return a note for the operator; usually empty
+     */
+    public String updateConfig(String controller, Map<String, String> changes) {
+        return calls.ask("the change of settings of controller '" + controller + "'", controller,
+                RemotingCommand.request(RequestCode.UPDATE_CONTROLLER_CONFIG, CommandHeader.EMPTY, PropertiesText.write(changes))).remark();
     }
 
     /** The members of the group and its leader, as this controller knows them. */

@@ -42,7 +42,8 @@ import java.util.TreeSet;
  * <p>Threads: safe for any thread; each operation waits for its response.
  */
 public final class Topics {
-    private static final String ORDER_NAMESPACE = "ORDER_TOPIC_CONFIG";
+    /** Namespace of the NameServers' key-value store that has the order configuration of each topic. */
+    public static final String ORDER_NAMESPACE = "ORDER_TOPIC_CONFIG";
 
     private final AdminCalls calls;
 
@@ -277,7 +278,8 @@ public final class Topics {
         return text.toString();
     }
 
-    private String orderOf(String topic) {
+    /** The order configuration, {@code broker:queues;broker:queues}; empty if there is none. */
+    public String orderOf(String topic) {
         String what = "the order configuration of topic '" + topic + "'";
         RemotingCommand response =
                 calls.answerOfNameServers(

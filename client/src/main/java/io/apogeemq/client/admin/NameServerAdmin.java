@@ -1,0 +1,86 @@
+package io.apogeemq.client.admin;
+
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.admin.PropertiesText;
+import io.apogeemq.remoting.protocol.namesrv.AddWritePermOfBrokerRequestHeader;
+import io.apogeemq.remoting.protocol.namesrv.AddWritePermOfBrokerResponseHeader;
+import io.apogeemq.remoting.protocol.namesrv.DeleteKvConfigRequestHeader;
+import io.apogeemq.remoting.protocol.namesrv.PutKvConfigRequestHeader;
+import io.apogeemq.remoting.protocol.namesrv.WipeWritePermOfBrokerRequestHeader;
+import io.apogeemq.remoting.protocol.namesrv.WipeWritePermOfBrokerResponseHeader;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+
+/**
+ * Changes one NameServer: its settings, its key-value store, and the brokers that it offers to
+ * producers. NameServers don't share anything, so send a change to each of {@link #addresses()}.
+ *
+ * <p>Threads and errors: see {@link AdminClient}.
+ */
+public final class NameServerAdmin {
+    private final AdminCalls calls;
+
+    NameServerAdmin(AdminCalls calls) {
+        this.calls = calls;
+    }
+
+    /** The NameServers of this client, each as {@code host:port}. */
+    public List<String> addresses() {
+        return calls.nameServerList();
+    }
+
+    /** The effective settings. */
+    public SortedMap<String, String> config(String address) {
+        return PropertiesText.read(ask("the settings", address, RequestCode.GET_NAMESRV_CONFIG, CommandHeader.EMPTY).body());
+    }
+
+    /**
+     * Changes settings.
+     *
+     * @return a note for the operator; usually empty
+     */
+    public String updateConfig(String address, Map<String, String> changes) {
+        return calls.ask("the change of settings of NameServer '" + address + "'", address,
+                        RemotingCommand.request(RequestCode.UPDATE_NAMESRV_CONFIG, CommandHeader.EMPTY, PropertiesText.write(changes)))
+                .remark();
+    }
+
+    /** Sets an entry of the key-value store. */
+    public void put(String address, String namespace, String key, String value) {
+        ask("the change of key '" + key + "'", address, RequestCode.PUT_KV_CONFIG, new PutKvConfigRequestHeader(namespace, key, value));
+    }
+
+    /** Deletes an entry of the key-value store; succeeds if there is none. */
+    public void delete(String address, String namespace, String key) {
+        ask("the deletion of key '" + key + "'", address, RequestCode.DELETE_KV_CONFIG, new DeleteKvConfigRequestHeader(namespace, key));
+    }
+
+    /**
+     * Takes a broker name out of the routes of producers.
+     *
+     * @return the number of its topics
+     */
+    public int wipeWritePermission(String address, String brokerName) {
+        Answer answer = ask("closing broker '" + brokerName + "' in the routes", address, RequestCode.WIPE_WRITE_PERM_OF_BROKER,
+                new WipeWritePermOfBrokerRequestHeader(brokerName));
+        return WipeWritePermOfBrokerResponseHeader.read(answer.fields()).wipeTopicCount();
+    }
+
+    /**
+     * Undoes {@link #wipeWritePermission}.
+     *
+     * @return the number of the broker's topics
+     */
+    public int addWritePermission(String address, String brokerName) {
+        Answer answer = ask("opening broker '" + brokerName + "' in the routes", address, RequestCode.ADD_WRITE_PERM_OF_BROKER,
+                new AddWritePermOfBrokerRequestHeader(brokerName));
+        return AddWritePermOfBrokerResponseHeader.read(answer.fields()).addTopicCount();
+    }
+
+    private Answer ask(String what, String address, int code, CommandHeader header) {
+        return calls.ask(what + " of NameServer '" + address + "'", address, RemotingCommand.request(code, header));
+    }
+}
