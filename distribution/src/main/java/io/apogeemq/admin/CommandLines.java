@@ -3,6 +3,8 @@ package io.apogeemq.admin;
 import io.apogeemq.common.config.NearestName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import org.apache.commons.cli.AlreadySelectedException;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.DefaultParser;
@@ -24,7 +26,12 @@ public final class CommandLines {
      * @throws UsageProblem naming the invalid argument
      */
     public static Arguments read(Options options, List<String> words) {
-        CommandLine line = parse(options, words);
+        return read(options, words, word -> Optional.empty());
+    }
+
+    /** @param whyMissing tells why there is no such option, if that is known */
+    static Arguments read(Options options, List<String> words, Function<String, Optional<String>> whyMissing) {
+        CommandLine line = parse(options, words, whyMissing);
         if (!line.getArgList().isEmpty()) {
             throw new UsageProblem(
                     "unexpected argument '"
@@ -40,18 +47,20 @@ public final class CommandLines {
      * @throws UsageProblem naming the invalid argument
      */
     public static Arguments readWithWords(Options options, List<String> words) {
-        return new Arguments(parse(options, words));
+        return new Arguments(parse(options, words, word -> Optional.empty()));
     }
 
-    private static CommandLine parse(Options options, List<String> words) {
+    private static CommandLine parse(Options options, List<String> words, Function<String, Optional<String>> whyMissing) {
         try {
             return DefaultParser.builder()
                     .setAllowPartialMatching(false)
                     .setStripLeadingAndTrailingQuotes(false)
                     .get()
-                    .parse(options, words.toArray(String[]::new));
+                    .parse(options, words.stream().map(word -> withoutBlank(options, word)).toArray(String[]::new));
         } catch (UnrecognizedOptionException e) {
-            throw unknownOption(options, e.getOption());
+            throw whyMissing.apply(e.getOption())
+                    .map(reason -> new UsageProblem("RocketMQ's option '" + e.getOption() + "' is not offered: " + reason))
+                    .orElseGet(() -> unknownOption(options, e.getOption()));
         } catch (MissingOptionException e) {
             throw new UsageProblem("missing " + missing(e));
         } catch (MissingArgumentException e) {
@@ -64,6 +73,12 @@ public final class CommandLines {
         } catch (ParseException e) {
             throw new UsageProblem(e.getMessage());
         }
+    }
+
+    /** Some long options of RocketMQ's tool end with a blank, which scripts may quote. */
+    private static String withoutBlank(Options options, String word) {
+        String name = word.stripTrailing();
+        return name.startsWith("--") && options.hasLongOption(name) ? name : word;
     }
 
     private static UsageProblem unknownOption(Options options, String word) {

@@ -11,9 +11,12 @@ import io.apogeemq.admin.cluster.ElectMaster;
 import io.apogeemq.admin.cluster.Epochs;
 import io.apogeemq.admin.cluster.HaStatusCommand;
 import io.apogeemq.admin.cluster.InSyncSets;
+import io.apogeemq.admin.cluster.KeyValues;
+import io.apogeemq.admin.cluster.ServerSettings;
 import io.apogeemq.admin.cluster.StatsAll;
 import io.apogeemq.admin.cluster.StoreVerify;
 import io.apogeemq.admin.cluster.UpdateBrokerConfig;
+import io.apogeemq.admin.cluster.WritePermission;
 import io.apogeemq.admin.divert.ListCopyJobs;
 import io.apogeemq.admin.divert.TopicDivert;
 import io.apogeemq.admin.doctor.DoctorCommand;
@@ -25,9 +28,11 @@ import io.apogeemq.admin.group.BrokerConsumeStats;
 import io.apogeemq.admin.group.CloneGroupOffset;
 import io.apogeemq.admin.group.ConsumerConnections;
 import io.apogeemq.admin.group.ConsumerProgress;
+import io.apogeemq.admin.group.ConsumerStates;
 import io.apogeemq.admin.group.DeleteSubGroup;
 import io.apogeemq.admin.group.GetConsumerConfig;
 import io.apogeemq.admin.group.ProducerConnections;
+import io.apogeemq.admin.group.ProducersOfBroker;
 import io.apogeemq.admin.group.ResetOffset;
 import io.apogeemq.admin.group.SkipAccumulated;
 import io.apogeemq.admin.group.UpdateSubGroup;
@@ -36,8 +41,11 @@ import io.apogeemq.admin.growth.TopicExpand;
 import io.apogeemq.admin.growth.TopicMove;
 import io.apogeemq.admin.message.ConsumeMessage;
 import io.apogeemq.admin.message.ListDeadLetters;
+import io.apogeemq.admin.message.PrintMessages;
+import io.apogeemq.admin.message.QueryConsumeQueue;
 import io.apogeemq.admin.message.QueryMessageById;
 import io.apogeemq.admin.message.QueryMessageByKey;
+import io.apogeemq.admin.message.QueryMessageByOffset;
 import io.apogeemq.admin.message.QueryMessageByUniqueKey;
 import io.apogeemq.admin.message.QueryMessageTrace;
 import io.apogeemq.admin.message.RedriveDeadLetters;
@@ -47,12 +55,19 @@ import io.apogeemq.admin.message.ShowDeadLetter;
 import io.apogeemq.admin.message.TimerList;
 import io.apogeemq.admin.message.TimerRecall;
 import io.apogeemq.admin.message.TransactionList;
+import io.apogeemq.admin.metadata.ExportConfigs;
+import io.apogeemq.admin.metadata.ExportMetadata;
+import io.apogeemq.admin.metadata.ImportMetadata;
+import io.apogeemq.admin.metadata.UpdateLists;
 import io.apogeemq.admin.migrate.Migrate;
 import io.apogeemq.admin.topic.DeleteTopic;
+import io.apogeemq.admin.topic.TopicClusterList;
 import io.apogeemq.admin.topic.TopicList;
 import io.apogeemq.admin.topic.TopicRoute;
 import io.apogeemq.admin.topic.TopicStatus;
+import io.apogeemq.admin.topic.UpdateOrderConf;
 import io.apogeemq.admin.topic.UpdateTopic;
+import io.apogeemq.admin.topic.UpdateTopicPerm;
 import io.apogeemq.common.config.NearestName;
 import java.util.List;
 import java.util.Optional;
@@ -73,16 +88,21 @@ final class CommandTable {
         return new CommandTable(
                 List.of(
                         UpdateTopic.command(),
+                        UpdateTopicPerm.command(),
+                        UpdateOrderConf.command(),
                         DeleteTopic.command(),
                         TopicList.command(),
                         TopicRoute.command(),
                         TopicStatus.command(),
+                        TopicClusterList.command(),
                         UpdateSubGroup.command(),
                         DeleteSubGroup.command(),
                         ConsumerProgress.command(),
                         ExplainConsumer.command(),
                         ConsumerConnections.command(),
+                        ConsumerStates.command(),
                         ProducerConnections.command(),
+                        ProducersOfBroker.command(),
                         GetConsumerConfig.command(),
                         BrokerConsumeStats.command(),
                         ResetOffset.command(),
@@ -92,13 +112,15 @@ final class CommandTable {
                         DoctorCommand.command(),
                         BrokerStatus.command(),
                         HaStatusCommand.command(),
-                        InSyncSets.command(),
+                        WritePermission.wipe(), WritePermission.add(), ServerSettings.ofNameServers(), ServerSettings.updateNameServers(), KeyValues.update(), KeyValues.delete(), InSyncSets.command(),
                         Epochs.command(),
                         ElectMaster.command(),
                         CleanBrokerMetadata.command(),
                         ControllerMembers.show(),
                         ControllerMembers.add(),
                         ControllerMembers.remove(),
+                        ServerSettings.ofControllers(),
+                        ServerSettings.updateControllers(),
                         Migrate.command(),
                         StatsAll.command(),
                         BrokerStatus.ofSettings(),
@@ -107,6 +129,12 @@ final class CommandTable {
                         BackupCommand.command(),
                         CleanUp.ofExpiredLog(),
                         CleanUp.ofExpiredQueues(),
+                        CleanUp.ofUnusedTopics(),
+                        ExportMetadata.command(),
+                        ImportMetadata.command(),
+                        ExportConfigs.command(),
+                        UpdateLists.ofTopics(),
+                        UpdateLists.ofGroups(),
                         UpdateQuota.command(),
                         QuotaList.command(),
                         PauseGroup.pause(),
@@ -118,10 +146,14 @@ final class CommandTable {
                         BrokerDrain.command(),
                         SendMessage.command(),
                         ConsumeMessage.command(),
+                        PrintMessages.ofTopic(),
+                        PrintMessages.ofQueue(),
                         QueryMessageById.command(),
                         QueryMessageByKey.command(),
                         QueryMessageByUniqueKey.command(),
+                        QueryMessageByOffset.command(),
                         QueryMessageTrace.command(),
+                        QueryConsumeQueue.command(),
                         TimerList.command(),
                         TimerRecall.command(),
                         TransactionList.command(),

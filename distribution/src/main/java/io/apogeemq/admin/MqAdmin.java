@@ -65,6 +65,9 @@ public final class MqAdmin {
         if (args[0].equalsIgnoreCase("help")) {
             return help(args);
         }
+        if (args[0].equalsIgnoreCase("completion")) {
+            return completion(args);
+        }
         Optional<Command> command = table.find(args[0]);
         if (command.isEmpty()) {
             return unknownCommand(args[0]);
@@ -91,9 +94,20 @@ public final class MqAdmin {
         return DONE;
     }
 
+    private int completion(String[] args) {
+        var completion = new Completion(table.commands(), it -> withCommonOptions(it.options()));
+        Optional<String> script = args.length == 2 ? completion.script(args[1]) : Optional.empty();
+        if (script.isEmpty()) {
+            complain("usage: mqadmin completion bash|zsh");
+            return INVALID_USAGE;
+        }
+        script.get().lines().forEach(out::println);
+        return DONE;
+    }
+
     private int run(Command command, Options options, List<String> words) {
         boolean isVerbose = words.contains("--verbose");
-        try (Invocation call = read(options, words)) {
+        try (Invocation call = read(command, options, words)) {
             command.action().accept(call);
             return call.exitCode();
         } catch (UsageProblem e) {
@@ -129,6 +143,11 @@ public final class MqAdmin {
     }
 
     private int unknownCommand(String name) {
+        Optional<String> reason = NotOffered.command(name);
+        if (reason.isPresent()) {
+            complain("mqadmin: RocketMQ's command '" + name + "' is not offered: " + reason.get());
+            return INVALID_USAGE;
+        }
         complain(
                 "mqadmin: there is no command '"
                         + name
@@ -155,8 +174,8 @@ public final class MqAdmin {
         return options;
     }
 
-    private Invocation read(Options options, List<String> words) {
-        Arguments arguments = CommandLines.read(options, words);
+    private Invocation read(Command command, Options options, List<String> words) {
+        Arguments arguments = CommandLines.read(options, words, word -> NotOffered.option(command.name(), word));
         String output = arguments.text("output").orElse("text").toLowerCase(Locale.ROOT);
         if (!output.equals("text") && !output.equals("json")) {
             throw new UsageProblem("--output '" + output + "' must be text or json");

@@ -5,6 +5,8 @@ public enum Subject {
     TOPICS("Topics"),
     GROUPS("Consumer groups"),
     CLUSTER("Cluster and brokers"),
+    NAME_SERVERS("NameServers and controllers"),
+    METADATA("Topics and groups in files"),
     SCALING("Peaks, backlog and growth"),
     MESSAGES("Messages"),
     MEASURING("Measuring");

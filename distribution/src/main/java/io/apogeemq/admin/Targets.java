@@ -11,16 +11,22 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The target brokers of a change, and its result on each. A failure on one broker does not stop the
+ * The target servers of a change, and its result on each. A failure on one server does not stop the
  * others.
  *
  * <p>Threads: confined to the main thread.
  */
 public final class Targets {
+    private final String kind; // plural, as a member of JSON
     private final List<String> addresses;
     private final Map<String, String> failures = new LinkedHashMap<>(); // reason by address
 
     private Targets(List<String> addresses) {
+        this("brokers", addresses);
+    }
+
+    private Targets(String kind, List<String> addresses) {
+        this.kind = kind;
         this.addresses = addresses;
     }
 
@@ -67,6 +73,18 @@ public final class Targets {
                 call.admin().cluster().masters().stream().map(BrokerNode::address).toList());
     }
 
+    /** All NameServers of the command line. */
+    public static Targets ofNameServers(Invocation call) {
+        call.nameServers();
+        return new Targets("nameServers", call.admin().nameServers().addresses());
+    }
+
+    /** The controllers of {@code --controllerAddress}, a list like that of the NameServers. */
+    public static Targets ofControllers(Invocation call) {
+        List<String> addresses = List.of(call.arguments().require("controllerAddress").split("[;,\\s]+"));
+        return new Targets("controllers", addresses);
+    }
+
     public List<String> addresses() {
         return addresses;
     }
@@ -86,7 +104,21 @@ public final class Targets {
     public JsonOut writeDone(JsonOut out) {
         List<String> done = new ArrayList<>(addresses);
         done.removeAll(failures.keySet());
-        return out.strings("brokers", done).texts("failed", failures);
+        return out.strings(kind, done).texts("failed", failures);
+    }
+
+    /**
+     * Ends a command that has printed a line for each server: prints the JSON result, with further
+     * members, and fails unless all succeeded.
+     */
+    public void finish(Invocation call, Consumer<JsonOut> members) {
+        call.answer(
+                json -> {
+                    members.accept(writeDone(json.beginObject()));
+                    json.endObject();
+                },
+                out -> {});
+        requireAll();
     }
 
     /**
@@ -103,6 +135,6 @@ public final class Targets {
             throw new CommandFailed(reasons);
         }
         throw new CommandFailed(
-                failures.size() + " of " + addresses.size() + " brokers failed: " + reasons);
+                failures.size() + " of " + addresses.size() + " " + kind + " failed: " + reasons);
     }
 }

@@ -21,6 +21,9 @@ import org.apache.commons.cli.Options;
  * thread.
  */
 public final class BrokerStatus {
+    private static final String SETTINGS_HEAD = "============%s============";
+    private static final String SETTINGS_LINE = "%2$-50s=  %3$s";
+
     private BrokerStatus() {}
 
     /** The command for status and counters. */
@@ -43,8 +46,8 @@ public final class BrokerStatus {
                         run(
                                 call,
                                 Cluster::brokerConfig,
-                                "============%s============",
-                                "%2$-50s=  %3$s"));
+                                SETTINGS_HEAD,
+                                SETTINGS_LINE));
     }
 
     private static Command command(String name, String purpose, Consumer<Invocation> action) {
@@ -79,6 +82,11 @@ public final class BrokerStatus {
                         byAddress.forEach(
                                 (address, values) -> print(out, address, values, head, line)));
         targets.requireAll();
+    }
+
+    /** Prints the settings of a server of any kind. */
+    static void printSettings(PrintStream out, String address, SortedMap<String, String> values) {
+        print(out, address, values, SETTINGS_HEAD, SETTINGS_LINE);
     }
 
     private static void print(

@@ -15,7 +15,7 @@ public final class CleanBrokerMetadata {
 
     public static Command command() {
         return new Command(
-                Subject.CLUSTER,
+                Subject.NAME_SERVERS,
                 "cleanBrokerMetadata",
                 "make the controllers forget stopped brokers that will not return",
                 new Options()
@@ -23,34 +23,32 @@ public final class CleanBrokerMetadata {
                                 OptionTexts.required(
                                         "a", "controllerAddress", "any controller, host:port"))
                         .addOption(
-                                OptionTexts.required(
-                                        "b",
-                                        "brokerControllerIdsToClean",
-                                        "their ids, separated by ';'"))
+                                OptionTexts.value("b", "brokerControllerIdsToClean", "their ids, separated by ';' (default: the whole broker group)"))
                         .addOption(OptionTexts.required("bn", "brokerName", "their broker name"))
-                        .addOption(OptionTexts.required("c", "clusterName", "their cluster")),
+                        .addOption(OptionTexts.value("c", "clusterName", "their cluster"))
+.addOption(OptionTexts.flag("l", "cleanLivingBroker", "also forget brokers that still run")),
                 List.of("-a localhost:9878 -b 2 -bn broker-a -c DefaultCluster"),
                 CleanBrokerMetadata::run);
     }
 
     private static void run(Invocation call) {
         String name = call.arguments().require("brokerName");
-        String ids = call.arguments().require("brokerControllerIdsToClean");
-        if (!ids.matches("\\d+(;\\d+)*")) {
+        String ids = call.arguments().text("brokerControllerIdsToClean").orElse("");
+        if (call.arguments().has("brokerControllerIdsToClean") && !ids.matches("\\d+(;\\d+)*")) {
             throw new UsageProblem("-b '" + ids + "' must be ids separated by ';', e.g. '1;2'");
         }
         call.admin().controllers()
                 .forgetBrokers(
                         call.arguments().require("controllerAddress"),
-                        call.arguments().require("clusterName"),
+                        call.arguments().text("clusterName").orElse(""),
                         name,
-                        ids);
+ids, call.arguments().has("cleanLivingBroker"));
         call.answer(
                 json ->
                         json.beginObject()
                                 .member("brokerName", name)
                                 .member("removed", ids)
                                 .endObject(),
-                out -> out.println("removed " + ids + " from " + name));
+                out -> out.println("removed " + (ids.isEmpty() ? "all brokers" : ids) + " from " + name));
     }
 }

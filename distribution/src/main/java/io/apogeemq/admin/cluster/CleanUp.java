@@ -1,5 +1,6 @@
 package io.apogeemq.admin.cluster;
 
+import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
@@ -36,6 +37,11 @@ public final class CleanUp {
                 Cluster::cleanExpiredQueues);
     }
 
+    /** The command for queues whose topic no longer exists. */
+    public static Command ofUnusedTopics() {
+        return command("cleanUnusedTopic", "delete queues whose topic no longer exists", Cluster::cleanUnusedTopics);
+    }
+
     private static Command command(
             String name, String purpose, BiConsumer<Cluster, String> action) {
         return new Command(
@@ -49,13 +55,13 @@ public final class CleanUp {
 
     private static Options options() {
         OptionGroup where = OptionTexts.brokerOrCluster();
+        where.addOption(OptionTexts.value("cluster", "the same as --clusterName"));
         where.setRequired(false);
         return new Options().addOptionGroup(where);
     }
 
     private static void run(Invocation call, BiConsumer<Cluster, String> action) {
-        boolean isNamed = call.arguments().has("brokerAddr") || call.arguments().has("clusterName");
-        Targets targets = isNamed ? Targets.of(call) : Targets.ofEveryCluster(call);
+        Targets targets = targets(call);
         targets.each(address -> action.accept(call.admin().cluster(), address));
         targets.requireAll();
         call.answer(
@@ -64,5 +70,14 @@ public final class CleanUp {
                     targets.writeDone(json).endObject();
                 },
                 out -> out.println("success"));
+    }
+
+    private static Targets targets(Invocation call) {
+        Arguments arguments = call.arguments();
+        if (arguments.has("cluster")) {
+            return Targets.ofCluster(call, arguments.require("cluster"));
+        }
+        boolean isNamed = arguments.has("brokerAddr") || arguments.has("clusterName");
+        return isNamed ? Targets.of(call) : Targets.ofEveryCluster(call);
     }
 }

@@ -15,7 +15,7 @@ public final class ControllerMembers {
 
     public static Command show() {
         return new Command(
-                Subject.CLUSTER,
+                Subject.NAME_SERVERS,
                 "getControllerMetaData",
                 "show the controllers and their leader",
                 options(),
@@ -25,7 +25,7 @@ public final class ControllerMembers {
 
     public static Command add() {
         return new Command(
-                Subject.CLUSTER,
+                Subject.NAME_SERVERS,
                 "addController",
                 "add a running, empty controller to the group",
                 memberOptions()
@@ -36,7 +36,7 @@ public final class ControllerMembers {
 
     public static Command remove() {
         return new Command(
-                Subject.CLUSTER,
+                Subject.NAME_SERVERS,
                 "removeController",
                 "remove a controller from the group",
                 memberOptions(),

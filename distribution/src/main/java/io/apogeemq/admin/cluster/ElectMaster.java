@@ -14,7 +14,7 @@ public final class ElectMaster {
 
     public static Command command() {
         return new Command(
-                Subject.CLUSTER,
+                Subject.NAME_SERVERS,
                 "electMaster",
                 "make a broker the master; messages that it lacks are lost",
                 new Options()

@@ -23,7 +23,7 @@ public final class InSyncSets {
 
     public static Command command() {
         return new Command(
-                Subject.CLUSTER,
+                Subject.NAME_SERVERS,
                 "getSyncStateSet",
                 "show the elected master of each broker name, and who can replace it",
                 new Options()

@@ -49,13 +49,20 @@ public final class QueryMessageById {
                                         "offset id or producer-assigned id; several: id,id"))
                         .addOption(
                                 OptionTexts.value(
-                                        "c", "cluster", "only the brokers of this cluster"));
+                                        "c", "cluster", "only the brokers of this cluster"))
+.addOption(BodyCharset.option("f", "bodyFormat"))
+.addOption(OptionTexts.value("s", "sendMessage", "true: send it to its topic again, for all groups"));
         DirectDelivery.addOptions(options);
         return options;
     }
 
     private static void run(Invocation call) {
         boolean isDelivery = DirectDelivery.isWanted(call.arguments());
+        boolean isResend = call.arguments().booleanOr("sendMessage", false);
+        if (isDelivery && isResend) {
+            throw new UsageProblem("only one of --sendMessage and --clientId can be given");
+        }
+        BodyCharset charset = BodyCharset.of(call.arguments(), "bodyFormat");
         String topic = call.arguments().require("topic");
         List<LocatedMessage> found = new ArrayList<>();
         for (String word : call.arguments().require("msgId").split(",", -1)) {
@@ -79,8 +86,11 @@ public final class QueryMessageById {
         }
         if (isDelivery) {
             DirectDelivery.run(call, found);
+        } else if (isResend) {
+            Resend.run(call, found);
         } else {
-            MessageReport.answer(call, MessageReport.of(call, found), true);
+            List<LocatedMessage> shown = found.stream().map(charset::converted).toList();
+            MessageReport.answer(call, MessageReport.of(call, shown), true);
         }
     }
 

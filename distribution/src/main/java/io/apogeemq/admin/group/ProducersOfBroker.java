@@ -1,0 +1,39 @@
+package io.apogeemq.admin.group;
+
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.remoting.protocol.group.ConnectedProducer;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import org.apache.commons.cli.Options;
+
+/** Lists all producers that are connected to a broker. Threads: confined to the main thread. */
+public final class ProducersOfBroker {
+    private ProducersOfBroker() {}
+
+    public static Command command() {
+        return new Command(Subject.GROUPS, "producer", "list all producers that are connected to a broker",
+                new Options().addOption(OptionTexts.required("b", "broker", "the broker, host:port")),
+                List.of("-b 192.0.2.1:10911"), ProducersOfBroker::run);
+    }
+
+    private static void run(Invocation call) {
+        SortedMap<String, List<ConnectedProducer>> groups = call.admin().cluster().producers(call.arguments().require("broker"));
+        call.answer(
+                json -> {
+                    json.beginObject().name("groups").beginObject();
+                    groups.forEach(json::objects);
+                    json.endObject().endObject();
+                },
+                out -> groups.forEach((group, producers) -> producers.forEach(it -> out.println(line(group, it)))));
+    }
+
+    private static String line(String group, ConnectedProducer producer) {
+        return String.format(Locale.ROOT,
+                "producer group (%s) instance : clientId=%s,remoteIP=%s, language=%s, version=%d, lastUpdateTimestamp=%d",
+                group, producer.clientId(), producer.remoteAddress(), producer.language(), producer.version(), producer.lastUpdateTimestamp());
+    }
+}

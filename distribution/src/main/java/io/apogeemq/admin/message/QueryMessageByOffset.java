@@ -1,0 +1,44 @@
+package io.apogeemq.admin.message;
+
+import io.apogeemq.admin.Arguments;
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.client.admin.LocatedMessage;
+import io.apogeemq.client.admin.PulledMessages;
+import io.apogeemq.client.admin.TopicReader;
+import io.apogeemq.common.topic.MessageQueue;
+import java.util.List;
+import org.apache.commons.cli.Options;
+
+/** Shows the message at an offset of a queue. Threads: confined to the main thread. */
+public final class QueryMessageByOffset {
+    private QueryMessageByOffset() {}
+
+    public static Command command() {
+        return new Command(Subject.MESSAGES, "queryMsgByOffset", "show the message at an offset of a queue",
+                new Options().addOption(OptionTexts.required("t", "topic", "its topic"))
+                        .addOption(OptionTexts.required("b", "brokerName", "name of its broker"))
+                        .addOption(OptionTexts.required("i", "queueId", "its queue"))
+                        .addOption(OptionTexts.required("o", "offset", "its offset in the queue"))
+                        .addOption(BodyCharset.option("f", "bodyFormat")),
+                List.of("-t orders -b broker-a -i 0 -o 4711"), QueryMessageByOffset::run);
+    }
+
+    private static void run(Invocation call) {
+        Arguments arguments = call.arguments();
+        long offset = arguments.longOr("offset", 0, 0, Long.MAX_VALUE);
+        BodyCharset charset = BodyCharset.of(arguments, "bodyFormat");
+        TopicReader reader = call.admin().reader(arguments.require("topic"));
+        MessageQueue queue = NamedQueue.of(arguments, reader);
+        PulledMessages pulled = reader.pull(queue, offset, 1);
+        if (pulled.messages().isEmpty() || pulled.messages().get(0).queueOffset() != offset) {
+            throw new CommandFailed("there is no message at offset " + offset + "; the queue "
+                    + (pulled.minOffset() < pulled.maxOffset() ? "has the offsets " + pulled.minOffset() + " to " + (pulled.maxOffset() - 1) : "is empty"));
+        }
+        var found = new LocatedMessage(queue.brokerName(), pulled.messages().get(0));
+        MessageReport.answer(call, MessageReport.of(call, List.of(charset.converted(found))), true);
+    }
+}

@@ -1,0 +1,103 @@
+package io.apogeemq.admin.metadata;
+
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.Targets;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
+import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.apache.commons.cli.OptionGroup;
+import org.apache.commons.cli.Options;
+
+/**
+ * Writes the topics and groups of a broker or cluster to a file. As in RocketMQ's tool, the file has
+ * one entry for each, with the sum of its queues on all brokers.
+ *
+ * <p>Threads: confined to the main thread.
+ */
+public final class ExportMetadata {
+    private ExportMetadata() {}
+
+    public static Command command() {
+        return new Command(Subject.METADATA, "exportMetadata", "write the topics and groups to metadata.json",
+                new Options().addOptionGroup(OptionTexts.brokerOrCluster()).addOption(ExportFile.option())
+                        .addOptionGroup(new OptionGroup()
+                                .addOption(OptionTexts.flag("t", "topic", "only topics, to topic.json"))
+                                .addOption(OptionTexts.flag("g", "subscriptionGroup", "only groups, to subscriptionGroup.json")))
+                        .addOption(OptionTexts.flag("s", "specialTopic", "also retry and dead-letter topics")),
+                List.of("-c DefaultCluster -f export"), ExportMetadata::run);
+    }
+
+    private static void run(Invocation call) {
+        SortedMap<String, TopicConfig> topics = new TreeMap<>();
+        SortedMap<String, SubscriptionGroupConfig> groups = new TreeMap<>();
+        for (String address : brokers(call)) {
+            Metadata here = Metadata.of(call.admin().cluster().contents(address));
+            here.topics().forEach((name, topic) -> topics.merge(name, topic, (first, next) -> sum(call, first, next)));
+            here.groups().forEach((name, group) -> groups.merge(name, group, (first, next) -> sum(call, first, next)));
+        }
+        if (!call.arguments().has("specialTopic")) {
+            topics.keySet().removeIf(name -> TopicName.isRetry(name) || TopicName.isDeadLetter(name));
+        }
+        boolean hasTopics = !call.arguments().has("subscriptionGroup");
+        boolean hasGroups = !call.arguments().has("topic");
+        String name = hasTopics && hasGroups ? "metadata" : hasTopics ? "topic" : "subscriptionGroup";
+        ExportFile.write(call, name + ".json",
+                json -> {
+                    json.beginObject().member("exportTime", System.currentTimeMillis());
+                    if (hasTopics) {
+                        table(json, Metadata.TOPICS, topics, TopicConfigJson::body);
+                    }
+                    if (hasGroups) {
+                        table(json, Metadata.GROUPS, groups, SubscriptionGroupConfigJson::body);
+                    }
+                    json.endObject();
+                });
+    }
+
+    /** One broker of each name: a slave stands in for a missing master, whose topics would be left out. */
+    private static Collection<String> brokers(Invocation call) {
+        if (call.arguments().has("brokerAddr")) {
+            return Targets.of(call).addresses();
+        }
+        Map<String, String> byName = new TreeMap<>();
+        call.admin().cluster().brokers(call.arguments().require("clusterName")).forEach(it -> byName.putIfAbsent(it.brokerName(), it.address()));
+        return byName.values();
+    }
+
+    private static TopicConfig sum(Invocation call, TopicConfig first, TopicConfig next) {
+        if (!next.withQueueNums(first.readQueueNums(), first.writeQueueNums()).equals(first)) {
+            call.warn(differs("topic", first.topicName()));
+        }
+        return first.withQueueNums(first.readQueueNums() + next.readQueueNums(), first.writeQueueNums() + next.writeQueueNums());
+    }
+
+    private static SubscriptionGroupConfig sum(Invocation call, SubscriptionGroupConfig first, SubscriptionGroupConfig next) {
+        if (!next.toBuilder().retryQueueNums(first.retryQueueNums()).build().equals(first)) {
+            call.warn(differs("group", first.groupName()));
+        }
+        return first.toBuilder().retryQueueNums(first.retryQueueNums() + next.retryQueueNums()).build();
+    }
+
+    private static String differs(String kind, String name) {
+        return kind + " '" + name + "' has different settings on its brokers; the file has those of the first";
+    }
+
+    private static <T> void table(JsonOut json, String name, Map<String, T> rows, Function<T, JsonBody> body) {
+        json.name(name).beginObject();
+        rows.forEach((key, row) -> json.member(key, body.apply(row)));
+        json.endObject();
+    }
+}

@@ -1,0 +1,84 @@
+package io.apogeemq.admin.metadata;
+
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.Targets;
+import io.apogeemq.admin.output.TextTable;
+import io.apogeemq.client.admin.BrokerNode;
+import java.io.PrintStream;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.commons.cli.Option;
+import org.apache.commons.cli.Options;
+
+/**
+ * Applies a file of exportMetadata to a cluster or broker, as {@link ImportPlan} decides. Nothing is
+ * changed unless the whole file is valid and all masters answer.
+ *
+ * <p>Threads: confined to the main thread.
+ */
+public final class ImportMetadata {
+    private ImportMetadata() {}
+
+    public static Command command() {
+        return new Command(Subject.METADATA, "importMetadata", "create or update the topics and groups of an export",
+                new Options().addOptionGroup(OptionTexts.brokerOrCluster())
+                        .addOption(OptionTexts.required("f", "filename", "a file that exportMetadata wrote, ours or RocketMQ's"))
+                        .addOption(Option.builder().longOpt("dryRun").desc("only show what would change").get()),
+                List.of("-c DefaultCluster -f export/metadata.json --dryRun", "-c DefaultCluster -f export/metadata.json"), ImportMetadata::run);
+    }
+
+    private static void run(Invocation call) {
+        Metadata wanted = new MetadataFile(call.arguments().require("filename"), call::warn).export();
+        call.arguments().text("clusterName").ifPresent(cluster -> requireAllMasters(call, cluster));
+        Targets targets = Targets.of(call);
+        Map<String, Metadata> present = new LinkedHashMap<>();
+        for (String address : targets.addresses()) {
+            present.put(address, Metadata.of(call.admin().cluster().contents(address)));
+        }
+        var plan = new ImportPlan(wanted, present);
+        plan.notes().forEach(call::warn);
+        boolean isDryRun = call.arguments().has("dryRun");
+        Set<String> reached = new HashSet<>();
+        targets.each(
+                address -> {
+                    if (!isDryRun) {
+                        plan.of(address).applyTo(call.admin().cluster().contents(address));
+                    }
+                    reached.add(address);
+                });
+        List<ImportPlan.Change> changes = plan.changes().stream().filter(it -> reached.contains(it.broker())).toList();
+        if (!call.isJson()) {
+            print(call.out(), changes);
+        }
+        targets.finish(call, json -> json.objects("changes", changes).member("dryRun", isDryRun).strings("notes", plan.notes()));
+        call.line(changes.isEmpty() ? "nothing to change"
+                : isDryRun ? "dry run, nothing was changed; changes: " + changes.size() : "import success; changes: " + changes.size());
+    }
+
+    /** Without one of them, the queues would be spread over the others for good. */
+    private static void requireAllMasters(Invocation call, String cluster) {
+        List<BrokerNode> brokers = call.admin().cluster().brokers(cluster);
+        Set<String> headless = new TreeSet<>();
+        brokers.forEach(it -> headless.add(it.brokerName()));
+        brokers.stream().filter(BrokerNode::isMaster).forEach(it -> headless.remove(it.brokerName()));
+        if (!headless.isEmpty()) {
+            throw new CommandFailed("nothing was changed, because " + headless + " has no master; try again when it has one");
+        }
+    }
+
+    private static void print(PrintStream out, List<ImportPlan.Change> changes) {
+        if (!changes.isEmpty()) {
+            TextTable table = new TextTable().column("#Broker", 22).column("#Action", 8).column("#Kind", 6).column("#Name", 32).column("#Details", 8);
+            changes.forEach(it -> table.row(it.broker(), it.action(), it.kind(), it.name(), it.details()));
+            table.print(out);
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package io.apogeemq.admin.metadata;
+
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonOut;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * What an import changes on each master. It deletes nothing, and a second run changes nothing.
+ *
+ * <p>A new topic keeps its total number of queues, spread evenly, so a topic with one queue stays in order.
+ * An existing topic keeps its brokers and queues, because a change would move keys or hide messages; the
+ * exception is one that an interrupted import has created on some brokers only.
+ *
+ * <p>Threads: confined to its creator.
+ */
+final class ImportPlan {
+    private final Map<String, Metadata> present; // by address, in the order of the broker names
+    private final List<Change> changes = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
+    private final Map<String, SortedMap<String, TopicConfig>> topics = new HashMap<>(); // by address
+    private final Map<String, SortedMap<String, SubscriptionGroupConfig>> groups = new HashMap<>();
+
+    /**
+     * One topic or group on one broker.
+     *
+     * @param details the queues of a new topic, or the settings that change
+     */
+    record Change(String broker, String action, String kind, String name, String details) implements JsonBody {
+        @Override
+        public void write(JsonOut out) {
+            out.beginObject().member("action", action).member("broker", broker).member("details", details)
+                    .member("kind", kind).member("name", name).endObject();
+        }
+    }
+
+    ImportPlan(Metadata wanted, Map<String, Metadata> present) {
+        this.present = present;
+        for (String address : present.keySet()) {
+            topics.put(address, new TreeMap<>());
+            groups.put(address, new TreeMap<>());
+        }
+        int position = 0;
+        for (TopicConfig topic : wanted.topics().values()) {
+            plan(topic, position++);
+        }
+        wanted.groups().values().forEach(this::plan);
+    }
+
+    List<Change> changes() {
+        return List.copyOf(changes);
+    }
+
+    /** Where the cluster will differ from the file. */
+    List<String> notes() {
+        return List.copyOf(notes);
+    }
+
+    /** What to send to one master. */
+    Metadata of(String address) {
+        return new Metadata(topics.get(address), groups.get(address));
+    }
+
+    private void plan(TopicConfig topic, int position) {
+        Map<String, TopicConfig> existing = new LinkedHashMap<>();
+        present.forEach((address, here) -> Optional.ofNullable(here.topics().get(topic.topicName())).ifPresent(it -> existing.put(address, it)));
+        Map<String, TopicConfig> shares = spread(topic, position);
+        boolean fits = existing.entrySet().stream().allMatch(it -> shares.containsKey(it.getKey()) && queues(shares.get(it.getKey())).equals(queues(it.getValue())));
+        if (!fits) {
+            shares.clear();
+            existing.forEach((address, old) -> shares.put(address, topic.withQueueNums(old.readQueueNums(), old.writeQueueNums())));
+            String total = queues(topic.withQueueNums(
+                    existing.values().stream().mapToInt(TopicConfig::readQueueNums).sum(),
+                    existing.values().stream().mapToInt(TopicConfig::writeQueueNums).sum()));
+            if (!total.equals(queues(topic))) {
+                notes.add("topic '" + topic.topicName() + "' keeps its " + total + "; the file has " + queues(topic) + "; 'mqadmin topicExpand' adds queues");
+            }
+        }
+        shares.forEach((address, share) -> plan(address, share, existing.get(address)));
+    }
+
+    /** Each topic begins at another master, so that small topics don't all go to the first. */
+    private Map<String, TopicConfig> spread(TopicConfig topic, int position) {
+        List<String> masters = List.copyOf(present.keySet());
+        int count = Math.min(masters.size(), Math.min(topic.readQueueNums(), topic.writeQueueNums()));
+        Map<String, TopicConfig> shares = new LinkedHashMap<>();
+        for (int i = 0; i < count; i++) {
+            shares.put(masters.get((position + i) % masters.size()),
+                    topic.withQueueNums(share(topic.readQueueNums(), count, i), share(topic.writeQueueNums(), count, i)));
+        }
+        return shares;
+    }
+
+    private static int share(int total, int count, int index) {
+        return total / count + (index < total % count ? 1 : 0);
+    }
+
+    private void plan(String address, TopicConfig share, TopicConfig oldOrNull) {
+        String details = oldOrNull == null ? queues(share) : differences(settings(oldOrNull), settings(share));
+        if (!details.isEmpty()) {
+            topics.get(address).put(share.topicName(), share);
+            changes.add(new Change(address, oldOrNull == null ? "create" : "update", "topic", share.topicName(), details));
+        }
+    }
+
+    /** Every master gets the group, because its members may use any topic. */
+    private void plan(SubscriptionGroupConfig group) {
+        int retryQueues = (group.retryQueueNums() + present.size() - 1) / present.size();
+        present.forEach((address, here) -> {
+            SubscriptionGroupConfig old = here.groups().get(group.groupName());
+            SubscriptionGroupConfig share = group.toBuilder().retryQueueNums(old == null ? retryQueues : old.retryQueueNums()).build();
+            String details = old == null ? "" : differences(settings(old), settings(share));
+            if (old == null || !details.isEmpty()) {
+                groups.get(address).put(group.groupName(), share);
+                changes.add(new Change(address, old == null ? "create" : "update", "group", group.groupName(), details));
+            }
+        });
+    }
+
+    private static String queues(TopicConfig topic) {
+        return topic.readQueueNums() + " read and " + topic.writeQueueNums() + " write queues";
+    }
+
+    /** Attributes that the file lacks stay, so they are no difference. */
+    private static String differences(Map<String, Object> before, Map<String, Object> after) {
+        return after.entrySet().stream()
+                .filter(it -> !it.getValue().equals(before.get(it.getKey())))
+                .map(it -> it.getKey() + ": " + before.getOrDefault(it.getKey(), "none") + " -> " + it.getValue())
+                .collect(Collectors.joining(", "));
+    }
+
+    private static Map<String, Object> settings(TopicConfig topic) {
+        Map<String, Object> settings = new TreeMap<>(topic.attributes());
+        settings.put("order", topic.order());
+        settings.put("perm", topic.perm());
+        settings.put("topicFilterType", topic.topicFilterType());
+        settings.put("topicSysFlag", topic.topicSysFlag());
+        return settings;
+    }
+
+    private static Map<String, Object> settings(SubscriptionGroupConfig group) {
+        Map<String, Object> settings = new TreeMap<>(group.attributes());
+        settings.put("brokerId", group.brokerId());
+        settings.put("consumeBroadcastEnable", group.consumeBroadcastEnable());
+        settings.put("consumeEnable", group.consumeEnable());
+        settings.put("consumeFromMinEnable", group.consumeFromMinEnable());
+        settings.put("consumeMessageOrderly", group.consumeMessageOrderly());
+        settings.put("consumeTimeoutMinute", group.consumeTimeoutMinute());
+        settings.put("groupRetryPolicy", group.groupRetryPolicy());
+        settings.put("groupSysFlag", group.groupSysFlag());
+        settings.put("notifyConsumerIdsChangedEnable", group.notifyConsumerIdsChangedEnable());
+        settings.put("retryMaxTimes", group.retryMaxTimes());
+        settings.put("subscriptionDataSet", group.subscriptionDataSet());
+        settings.put("whichBrokerWhenConsumeSlowly", group.whichBrokerWhenConsumeSlowly());
+        return settings;
+    }
+}

@@ -1,0 +1,50 @@
+package io.apogeemq.admin.metadata;
+
+import io.apogeemq.client.admin.BrokerContents;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.common.topic.TopicName;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The topics and groups of a broker, a cluster or a file, by name. Threads: immutable. */
+record Metadata(SortedMap<String, TopicConfig> topics, SortedMap<String, SubscriptionGroupConfig> groups) {
+    static final String TOPICS = "topicConfigTable";
+    static final String GROUPS = "subscriptionGroupTable";
+
+    Metadata {
+        topics = Collections.unmodifiableSortedMap(new TreeMap<>(topics));
+        groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
+    }
+
+    /** What users have on a broker, with retry and dead-letter topics. */
+    static Metadata of(BrokerContents broker) {
+        Set<String> reserved = broker.systemTopics();
+        SortedMap<String, TopicConfig> topics = new TreeMap<>(broker.topics());
+        topics.keySet().removeIf(name -> reserved.contains(name) || TopicName.isSystem(name));
+        SortedMap<String, SubscriptionGroupConfig> groups = new TreeMap<>(broker.groups());
+        groups.keySet().removeIf(GroupName::isSystem);
+        return new Metadata(topics, groups);
+    }
+
+    /** Attributes as brokers take them: a name without a sign is one to set. */
+    static Map<String, String> asChanges(Map<String, String> attributes) {
+        Map<String, String> changes = new TreeMap<>();
+        attributes.forEach((name, value) -> changes.put(name.startsWith("+") || name.startsWith("-") ? name : "+" + name, value));
+        return changes;
+    }
+
+    /** Creates or updates the topics on a broker, then the groups; each of the two all or none. */
+    void applyTo(BrokerContents broker) {
+        if (!topics.isEmpty()) {
+            broker.updateTopics(topics.values().stream().map(it -> it.withAttributes(asChanges(it.attributes()))).toList());
+        }
+        if (!groups.isEmpty()) {
+            broker.updateGroups(groups.values().stream().map(it -> it.toBuilder().attributes(asChanges(it.attributes())).build()).toList());
+        }
+    }
+}
