@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.commons.cli.Option;
 import org.junit.jupiter.api.Test;
@@ -88,6 +89,34 @@ class MqAdminTest {
 
         assertEquals(2, run.exitCode());
         assertTrue(run.err().contains("'mqadmin help' lists all of them"), run.err());
+    }
+
+    @Test
+    void saysWhyACommandOrOptionOfRocketMqIsMissing() {
+        CommandLineRun command = CommandLineRun.of("clusterRT", "-c", "DefaultCluster");
+        CommandLineRun option = CommandLineRun.of("printMsg", "-t", "orders", "-l", "parent");
+
+        assertEquals(2, command.exitCode());
+        assertTrue(command.err().matches("(?s).*is not offered: .*'mqadmin bench'.*"), command.err());
+        assertEquals(2, option.exitCode());
+        assertTrue(option.err().contains("option '-l' is not offered: "), option.err());
+    }
+
+    @Test
+    void whatIsNotOfferedDoesNotExistAndPointsToWhatDoes() {
+        CommandTable table = CommandTable.complete();
+        for (NotOffered.Reason reason : NotOffered.COMMANDS) {
+            reason.names().forEach(name -> assertTrue(table.find(name).isEmpty(), name));
+            Pattern.compile("'mqadmin (\\w+)").matcher(reason.text()).results()
+                    .forEach(it -> assertTrue(table.find(it.group(1)).isPresent(), it.group()));
+        }
+    }
+
+    @Test
+    void acceptsTheBlankBehindSomeLongOptionsOfRocketMq() {
+        CommandLineRun run = CommandLineRun.of("printMsg", "-t", "orders", "--charsetName ", "none");
+
+        assertTrue(run.err().contains("'none' is not a character set"), run.err());
     }
 
     @Test

@@ -85,6 +85,9 @@ final class ImportPlan {
                 notes.add("topic '" + topic.topicName() + "' keeps its " + total + "; the file has " + queues(topic) + "; 'mqadmin topicExpand' adds queues");
             }
         }
+        if (topic.order() && existing.isEmpty()) {
+            notes.add("topic '" + topic.topicName() + "' is ordered; an export lacks its fixed queues, set them with 'mqadmin updateOrderConf'");
+        }
         shares.forEach((address, share) -> plan(address, share, existing.get(address)));
     }
 

@@ -43,6 +43,7 @@ class ControllerMembersIT {
     void oneControllerBecomesThreeAndOneAgainWithItsState() throws Exception {
         ServerProcess first = start(0, 1);
         assertEquals(ResponseCode.SUCCESS, claimBrokerId(first, "owner"));
+        assertSettingsChange(first);
         ServerProcess second = start(1, 3);
         ServerProcess third = start(2, 3);
 
@@ -67,6 +68,13 @@ class ControllerMembersIT {
         third.start();
         assertEquals(3, second.process().awaitExit(Deadline.LONG));
         assertTrue(second.process().err().toString().contains("can't go on"));
+    }
+
+    private static void assertSettingsChange(ServerProcess controller) {
+        CommandLineRun update = mqadmin(controller, "updateControllerConfig -k enableElectUncleanMaster -v true");
+        assertEquals(0, update.exitCode(), update.err());
+        String shown = mqadmin(controller, "getControllerConfig").out();
+        assertTrue(shown.matches("(?s).*enableElectUncleanMaster += +true.*"), shown);
     }
 
     private ServerProcess start(int number, int listed) {

@@ -9,14 +9,15 @@ import org.apache.rocketmq.tools.command.SubCommand;
 
 /**
  * Prints the commands of the peer's mqadmin, a line each, and below them their options. Fields are
- * separated by tabs: {@code @option}, command, short name, long name, takes a value, is required,
- * description.
+ * separated by tabs: {@code @option}, command, short name, long name, takes a value, is required.
  */
-public final class ToolOptions {
+final class ToolOptions {
     private ToolOptions() {}
 
-    public static void main(String[] arguments) throws ReflectiveOperationException {
-        MQAdminStartup.initCommand();
+    static void print() throws ReflectiveOperationException {
+        if (commands().isEmpty()) {
+            MQAdminStartup.initCommand();
+        }
         for (Object entry : commands()) {
             SubCommand command = (SubCommand) entry;
             Witness.say("@command\t" + command.commandName());
@@ -29,11 +30,9 @@ public final class ToolOptions {
                                 option.getOpt() == null ? "" : option.getOpt(),
                                 option.getLongOpt(),
                                 Boolean.toString(option.hasArg()),
-                                Boolean.toString(option.isRequired()),
-                                option.getDescription().replaceAll("\\s+", " ")));
+                                Boolean.toString(option.isRequired())));
             }
         }
-        Witness.say("@done");
     }
 
     /** The list isn't public, and its name differs between releases. */
