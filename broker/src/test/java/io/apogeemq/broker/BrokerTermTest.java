@@ -56,9 +56,9 @@ class BrokerTermTest {
                     QUERY_TOPIC_CONSUME_BY_WHO SEARCH_OFFSET_BY_TIMESTAMP UPDATE_BROKER_CONFIG
                     VERIFY_STORE VIEW_BROKER_STATS_DATA VIEW_MESSAGE_BY_ID
                     GET_GROWTH_PLANS GET_LAG UPDATE_AND_GET_GROUP_FORBIDDEN
-                    LIST_GROUP_SUMMARIES
                     CLEAN_UNUSED_TOPIC INVOKE_BROKER_TO_GET_CONSUMER_STATUS QUERY_CONSUME_QUEUE
                     QUERY_CONSUME_TIME_SPAN
+                    LIST_GROUP_SUMMARIES LIST_TOPIC_SUMMARIES
                     """);
     private static final Set<String> MASTER_ON_IO =
             names(

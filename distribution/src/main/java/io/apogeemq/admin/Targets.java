@@ -38,6 +38,11 @@ public final class Targets {
         return ofCluster(call, call.arguments().require("clusterName"));
     }
 
+    /** These brokers. */
+    public static Targets ofBrokers(List<BrokerNode> brokers) {
+        return new Targets(brokers.stream().map(BrokerNode::address).toList());
+    }
+
     /** One broker. */
     public static Targets ofBroker(String address) {
         return new Targets(List.of(address));

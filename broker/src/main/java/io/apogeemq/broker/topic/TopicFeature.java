@@ -9,6 +9,7 @@ import static io.apogeemq.remoting.code.RequestCode.GET_ALL_TOPIC_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER;
 import static io.apogeemq.remoting.code.RequestCode.GET_TOPIC_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.GET_TOPIC_STATS_INFO;
+import static io.apogeemq.remoting.code.RequestCode.LIST_TOPIC_SUMMARIES;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_TOPIC;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_TOPIC_LIST;
 
@@ -90,6 +91,8 @@ public final class TopicFeature {
         host.serve(GET_TOPIC_STATS_INFO, topics::stats, ADMIN, ANY_ROLE);
         var unused = new UnusedQueues(configs, system, deletions, store, state.confirmations(), host.admin());
         host.serve(CLEAN_UNUSED_TOPIC, unused::clean, ADMIN, ANY_ROLE);
+        var summaries = new TopicSummaryRequests(configs, store, stats.counters());
+        host.serve(LIST_TOPIC_SUMMARIES, summaries::list, ADMIN, ANY_ROLE);
     }
 
     public TopicConfigs configs() {

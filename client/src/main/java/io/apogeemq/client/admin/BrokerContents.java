@@ -1,15 +1,18 @@
 package io.apogeemq.client.admin;
 
+import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.ConsumeQueueEntries;
 import io.apogeemq.remoting.protocol.admin.QueryConsumeQueueRequestHeader;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupList;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
+import io.apogeemq.remoting.protocol.lag.GetLagRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.TopicList;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
@@ -17,13 +20,19 @@ import io.apogeemq.remoting.protocol.offset.GetMaxOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.query.ViewMessageRequestHeader;
 import io.apogeemq.remoting.protocol.timer.TimerCheckpoint;
+import io.apogeemq.remoting.protocol.topic.GetTopicConfigRequestHeader;
 import io.apogeemq.remoting.protocol.topic.GetTopicStatsInfoRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
 import io.apogeemq.remoting.protocol.topic.TopicConfigList;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
 import io.apogeemq.remoting.protocol.topic.TopicOffset;
 import io.apogeemq.remoting.protocol.topic.TopicStatsTable;
+import io.apogeemq.remoting.protocol.topic.TopicSummaries;
+import io.apogeemq.remoting.protocol.topic.TopicSummary;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 
@@ -49,6 +58,38 @@ public final class BrokerContents {
     /** The names that the broker reserves for its own topics. */
     public Set<String> systemTopics() {
         return Set.copyOf(TopicList.fromJson(table("system topics", RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER)).topicList());
+    }
+
+    /** The settings of one topic; empty if this broker does not have it. */
+    public Optional<TopicConfig> topic(String topic) {
+        try {
+            var header = new GetTopicConfigRequestHeader(topic, false);
+            Answer answer = ask("settings of '" + topic + "'", RequestCode.GET_TOPIC_CONFIG, header);
+            return Optional.of(TopicConfigJson.fromJson(answer.body()));
+        } catch (BrokerRefusedException e) { // unknown to 4.9, and a missing topic has no sure code
+            return Optional.ofNullable(topics().get(topic));
+        }
+    }
+
+    /** All topics at a glance. RocketMQ's brokers tell no messages and rates here. */
+    public List<TopicSummary> topicSummaries() {
+        List<TopicSummary> all = new ArrayList<>();
+        try {
+            while (true) {
+                String after = all.isEmpty() ? "" : all.get(all.size() - 1).topic();
+                var header = new GetLagRequestHeader("", "", "", after);
+                var page = TopicSummaries.fromJson(ask("list of topics", RequestCode.LIST_TOPIC_SUMMARIES, header).body());
+                all.addAll(page.topics());
+                if (page.isComplete() || page.topics().isEmpty()) {
+                    return List.copyOf(all);
+                }
+            }
+        } catch (BrokerRefusedException e) {
+            if (e.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+                throw e;
+            }
+            return topics().values().stream().map(it -> TopicSummary.of(it, TopicSummary.UNKNOWN, 0)).toList();
+        }
     }
 
     /** The settings of all consumer groups, by name. */

@@ -110,7 +110,7 @@ public final class PauseGroup {
     private static boolean mayKnow(Invocation call, String address, String group, String topic) {
         try {
             return call.admin().flowControl().pausedTopics(address, group).contains(topic)
-                    || call.admin().cluster().contents(address).topics().containsKey(topic);
+                    || call.admin().cluster().contents(address).topic(topic).isPresent();
         } catch (MqException e) {
             return true; // the change reports this broker
         }

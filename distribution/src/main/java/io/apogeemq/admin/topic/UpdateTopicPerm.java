@@ -39,11 +39,8 @@ public final class UpdateTopicPerm {
 
     /** Asks the broker, not the route: wipeWritePerm changes what the route says. */
     private static void change(Invocation call, String address, String topic, int perm) {
-        TopicConfig present = call.admin().cluster().contents(address).topics().get(topic);
-        if (present == null) {
-            throw new MqException(ErrorCategory.CALLER,
-                    "broker '" + address + "' does not have topic '" + topic + "'; 'mqadmin topicRoute' lists its brokers");
-        }
+        TopicConfig present = call.admin().cluster().contents(address).topic(topic).orElseThrow(() -> new MqException(ErrorCategory.CALLER,
+                    "broker '" + address + "' does not have topic '" + topic + "'; 'mqadmin topicRoute' lists its brokers"));
         if (present.perm() == perm) {
             call.line("new perm equals to the old one!");
             return;

@@ -575,6 +575,9 @@ public final class RequestCode {
     /** Admin tool to broker: lag, members and dead letters of all groups, a row for each. */
     public static final int LIST_GROUP_SUMMARIES = 30_095;
 
+    /** Admin tool to broker: queues, messages and rates of all topics, a row for each. */
+    public static final int LIST_TOPIC_SUMMARIES = 30_105;
+
     /** Admin tool to master: start or stop a copy job, or report the progress. */
     public static final int COPY_JOB = 30_060;
 

@@ -1,0 +1,60 @@
+package io.apogeemq.broker.topic;
+
+import io.apogeemq.broker.stats.BrokerStats;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.lag.GetLagRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicSummaries;
+import io.apogeemq.remoting.protocol.topic.TopicSummary;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.store.MessageReads;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Answers LIST_TOPIC_SUMMARIES, so that a list of thousands of topics needs no request for each.
+ *
+ * <p>Threads: the admin executor.
+ */
+final class TopicSummaryRequests {
+    private static final int TOPICS_PER_PAGE = 8_000;
+
+    private final TopicConfigs topics;
+    private final MessageReads store;
+    private final BrokerStats stats;
+
+    TopicSummaryRequests(TopicConfigs topics, MessageReads store, BrokerStats stats) {
+        this.topics = topics;
+        this.store = store;
+        this.stats = stats;
+    }
+
+    /** Handles the request. */
+    void list(RemotingCommand request, Reply reply) {
+        byte[] body = page(GetLagRequestHeader.read(request.fields()).afterTopic()).toJson();
+        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, body));
+    }
+
+    private TopicSummaries page(String afterTopic) {
+        List<TopicConfig> remaining =
+                topics.table().topics().entrySet().stream()
+                        .filter(entry -> entry.getKey().compareTo(afterTopic) > 0)
+                        .sorted(Map.Entry.comparingByKey())
+                        .map(Map.Entry::getValue)
+                        .toList();
+        Map<String, Integer> queueCounts = store.queueCounts();
+        List<TopicSummary> rows = new ArrayList<>();
+        for (TopicConfig topic : remaining.subList(0, Math.min(TOPICS_PER_PAGE, remaining.size()))) {
+            String name = topic.topicName();
+            long messages = 0;
+            for (int queueId = queueCounts.getOrDefault(name, 0) - 1; queueId >= 0; queueId--) {
+                long first = store.minOffset(name, queueId);
+                messages += Math.max(0, store.maxOffset(name, queueId) - first);
+            }
+            rows.add(TopicSummary.of(topic, messages, stats.sendRate(name)));
+        }
+        return new TopicSummaries(rows, rows.size() == remaining.size());
+    }
+}
