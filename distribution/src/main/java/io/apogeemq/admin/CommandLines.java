@@ -30,7 +30,8 @@ public final class CommandLines {
     }
 
     /** @param whyMissing tells why there is no such option, if that is known */
-    static Arguments read(Options options, List<String> words, Function<String, Optional<String>> whyMissing) {
+    static Arguments read(
+            Options options, List<String> words, Function<String, Optional<String>> whyMissing) {
         CommandLine line = parse(options, words, whyMissing);
         if (!line.getArgList().isEmpty()) {
             throw new UsageProblem(
@@ -50,16 +51,28 @@ public final class CommandLines {
         return new Arguments(parse(options, words, word -> Optional.empty()));
     }
 
-    private static CommandLine parse(Options options, List<String> words, Function<String, Optional<String>> whyMissing) {
+    private static CommandLine parse(
+            Options options, List<String> words, Function<String, Optional<String>> whyMissing) {
         try {
             return DefaultParser.builder()
                     .setAllowPartialMatching(false)
                     .setStripLeadingAndTrailingQuotes(false)
                     .get()
-                    .parse(options, words.stream().map(word -> withoutBlank(options, word)).toArray(String[]::new));
+                    .parse(
+                            options,
+                            words.stream()
+                                    .map(word -> withoutBlank(options, word))
+                                    .toArray(String[]::new));
         } catch (UnrecognizedOptionException e) {
-            throw whyMissing.apply(e.getOption())
-                    .map(reason -> new UsageProblem("RocketMQ's option '" + e.getOption() + "' is not offered: " + reason))
+            throw whyMissing
+                    .apply(e.getOption())
+                    .map(
+                            reason ->
+                                    new UsageProblem(
+                                            "RocketMQ's option '"
+                                                    + e.getOption()
+                                                    + "' is not offered: "
+                                                    + reason))
                     .orElseGet(() -> unknownOption(options, e.getOption()));
         } catch (MissingOptionException e) {
             throw new UsageProblem("missing " + missing(e));

@@ -84,8 +84,20 @@ final class Completion {
     /** The script for a shell; empty if there is none for it. */
     Optional<String> script(String shell) {
         return switch (shell) {
-            case "bash" -> Optional.of(BASH.formatted(quoted(each(Command::name, " ")), each(this::bashCase, "\n")));
-            case "zsh" -> Optional.of(ZSH.formatted(each(it -> "        " + quoted(it.name() + ":" + it.purpose()), "\n"), each(this::zshCase, "\n")));
+            case "bash" ->
+                    Optional.of(
+                            BASH.formatted(
+                                    quoted(each(Command::name, " ")), each(this::bashCase, "\n")));
+            case "zsh" ->
+                    Optional.of(
+                            ZSH.formatted(
+                                    each(
+                                            it ->
+                                                    "        "
+                                                            + quoted(
+                                                                    it.name() + ":" + it.purpose()),
+                                            "\n"),
+                                    each(this::zshCase, "\n")));
             default -> Optional.empty();
         };
     }
@@ -95,21 +107,43 @@ final class Completion {
     }
 
     private String bashCase(Command command) {
-        return "            " + command.name() + ") words=" + names(command, option -> true) + " valued=" + names(command, Option::hasArg)
-                + " files=" + names(command, Completion::takesFile) + " ;;";
+        return "            "
+                + command.name()
+                + ") words="
+                + names(command, option -> true)
+                + " valued="
+                + names(command, Option::hasArg)
+                + " files="
+                + names(command, Completion::takesFile)
+                + " ;;";
     }
 
     private String names(Command command, Predicate<Option> wanted) {
-        return quoted(options.apply(command).getOptions().stream().filter(wanted).flatMap(it -> names(it).stream()).collect(Collectors.joining(" ")));
+        return quoted(
+                options.apply(command).getOptions().stream()
+                        .filter(wanted)
+                        .flatMap(it -> names(it).stream())
+                        .collect(Collectors.joining(" ")));
     }
 
     private String zshCase(Command command) {
         StringBuilder text = new StringBuilder("        " + command.name() + ") _arguments");
         for (Option option : options.apply(command).getOptions()) {
-            String value = !option.hasArg() ? "" : ":" + option.getLongOpt() + ":" + zshValues(option);
+            String value =
+                    !option.hasArg() ? "" : ":" + option.getLongOpt() + ":" + zshValues(option);
             String meaning = option.getDescription().replaceAll("[\\[\\]\\\\:]", "\\\\$0");
             for (String name : names(option)) {
-                text.append(" \\\n            ").append(quoted("(" + String.join(" ", names(option)) + ")" + name + "[" + meaning + "]" + value));
+                text.append(" \\\n            ")
+                        .append(
+                                quoted(
+                                        "("
+                                                + String.join(" ", names(option))
+                                                + ")"
+                                                + name
+                                                + "["
+                                                + meaning
+                                                + "]"
+                                                + value));
             }
         }
         return text + " ;;";
@@ -124,11 +158,14 @@ final class Completion {
 
     private static List<String> names(Option option) {
         String longName = "--" + option.getLongOpt();
-        return option.getOpt() == null ? List.of(longName) : List.of("-" + option.getOpt(), longName);
+        return option.getOpt() == null
+                ? List.of(longName)
+                : List.of("-" + option.getOpt(), longName);
     }
 
     private static boolean takesFile(Option option) {
-        return option.hasArg() && option.getLongOpt().matches("(?i).*(file|filename|path|dir|directory|folder)");
+        return option.hasArg()
+                && option.getLongOpt().matches("(?i).*(file|filename|path|dir|directory|folder)");
     }
 
     private static String quoted(String text) {

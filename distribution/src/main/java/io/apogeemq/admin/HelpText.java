@@ -30,7 +30,8 @@ public final class HelpText {
         }
         out.println();
         out.println("See 'mqadmin help <command>' for the options and examples of one command.");
-        out.println("'mqadmin completion bash|zsh' prints a script for your shell, 'mqadmin --version' the version.");
+        out.println(
+                "'mqadmin completion bash|zsh' prints a script for your shell, 'mqadmin --version' the version.");
     }
 
     void print(Command command, Options options) {

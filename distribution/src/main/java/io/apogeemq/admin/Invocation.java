@@ -23,7 +23,8 @@ import java.util.function.Supplier;
  * <p>Threads: confined to the main thread.
  */
 public final class Invocation implements AutoCloseable {
-    static final String NO_NAME_SERVER = "no NameServer address; add -n host:9876 or set the environment variable NAMESRV_ADDR";
+    static final String NO_NAME_SERVER =
+            "no NameServer address; add -n host:9876 or set the environment variable NAMESRV_ADDR";
 
     private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -74,7 +75,9 @@ public final class Invocation implements AutoCloseable {
     public AdminClient admin() {
         if (admin == null) {
             Optional<String> server = nameServers.isEmpty() ? namedServer() : Optional.empty();
-            admin = server.map(AdminClient::direct).orElseGet(() -> AdminClient.connect(nameServers()));
+            admin =
+                    server.map(AdminClient::direct)
+                            .orElseGet(() -> AdminClient.connect(nameServers()));
         }
         return admin;
     }

@@ -175,7 +175,8 @@ public final class MqAdmin {
     }
 
     private Invocation read(Command command, Options options, List<String> words) {
-        Arguments arguments = CommandLines.read(options, words, word -> NotOffered.option(command.name(), word));
+        Arguments arguments =
+                CommandLines.read(options, words, word -> NotOffered.option(command.name(), word));
         String output = arguments.text("output").orElse("text").toLowerCase(Locale.ROOT);
         if (!output.equals("text") && !output.equals("json")) {
             throw new UsageProblem("--output '" + output + "' must be text or json");

@@ -3,8 +3,8 @@ package io.apogeemq.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.ApacheTools;
+import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonValue;
@@ -38,7 +38,9 @@ class ApacheCommandsIT {
         cluster.done("updateSubGroup -c DefaultCluster -g billing -r 5");
         cluster.done("sendMessage -t orders -b broker-a -c A -p first");
         cluster.done("sendMessage -t orders -b broker-a -c B -p second");
-        Deadline.await(() -> cluster.done("printMsg -t orders").contains("second"), () -> "the messages are not readable");
+        Deadline.await(
+                () -> cluster.done("printMsg -t orders").contains("second"),
+                () -> "the messages are not readable");
     }
 
     @AfterAll
@@ -49,12 +51,18 @@ class ApacheCommandsIT {
 
     @Test
     void everyCommandIsOfferedOrSaysWhyNot() {
-        List<String> names = apacheSyntax.stream().filter(it -> it.get(0).equals("@command")).map(it -> it.get(1)).toList();
+        List<String> names =
+                apacheSyntax.stream()
+                        .filter(it -> it.get(0).equals("@command"))
+                        .map(it -> it.get(1))
+                        .toList();
 
         assertEquals(96, names.size());
         for (String name : names) {
             CommandLineRun help = CommandLineRun.of(name, "-h");
-            assertTrue(help.exitCode() == 0 || help.err().contains("is not offered: "), help.toString());
+            assertTrue(
+                    help.exitCode() == 0 || help.err().contains("is not offered: "),
+                    help.toString());
         }
     }
 
@@ -62,8 +70,12 @@ class ApacheCommandsIT {
     void everyOptionIsOfferedAlikeOrSaysWhyNot() {
         List<String> differences = new ArrayList<>();
         for (List<String> row : apacheSyntax) {
-            if (row.get(0).equals("@option") && !row.get(2).equals("n")) { // all our commands have -n
-                CommandTable.complete().find(row.get(1)).flatMap(ours -> difference(ours, row)).ifPresent(it -> differences.add(row + ": " + it));
+            if (row.get(0).equals("@option")
+                    && !row.get(2).equals("n")) { // all our commands have -n
+                CommandTable.complete()
+                        .find(row.get(1))
+                        .flatMap(ours -> difference(ours, row))
+                        .ifPresent(it -> differences.add(row + ": " + it));
             }
         }
 
@@ -75,7 +87,9 @@ class ApacheCommandsIT {
         String shortName = row.get(2);
         String longName = row.get(3).split(" ", -1)[0];
         if (NotOffered.option(ours.name(), "--" + longName).isPresent()) {
-            return NotOffered.option(ours.name(), "-" + shortName).isPresent() ? Optional.empty() : Optional.of("no reason for the short name");
+            return NotOffered.option(ours.name(), "-" + shortName).isPresent()
+                    ? Optional.empty()
+                    : Optional.of("no reason for the short name");
         }
         for (String name : shortName.isEmpty() ? List.of(longName) : List.of(shortName, longName)) {
             Option option = ours.options().getOption(name);
@@ -89,9 +103,15 @@ class ApacheCommandsIT {
                 return Optional.of("we require it");
             }
         }
-        boolean isOneOption = shortName.isEmpty() || ours.options().getOption(shortName).equals(ours.options().getOption(longName));
+        boolean isOneOption =
+                shortName.isEmpty()
+                        || ours.options()
+                                .getOption(shortName)
+                                .equals(ours.options().getOption(longName));
         boolean isAlias = shortName.equals("c") && longName.equals("cluster");
-        return isOneOption || isAlias ? Optional.empty() : Optional.of("the two names are two options");
+        return isOneOption || isAlias
+                ? Optional.empty()
+                : Optional.of("the two names are two options");
     }
 
     @Test
@@ -99,7 +119,9 @@ class ApacheCommandsIT {
         String command = "queryCq -t orders -q 0 -i 0 -g nobody -b " + cluster.address("broker-a");
         List<String> ours = cluster.done(command).lines().toList();
 
-        Deadline.await(() -> lines(apache.run(at(command))).equals(ours), () -> ours + " differs from " + lines(apache.run(at(command))));
+        Deadline.await(
+                () -> lines(apache.run(at(command))).equals(ours),
+                () -> ours + " differs from " + lines(apache.run(at(command))));
     }
 
     @Test
@@ -115,22 +137,34 @@ class ApacheCommandsIT {
         apache.awaitPrinted("success", at("exportMetadata -c DefaultCluster -f " + theirs));
 
         assertEquals(contents(theirs), contents(ours));
-        assertEquals("nothing to change\n", cluster.done("importMetadata -c DefaultCluster -f " + theirs.resolve("metadata.json")));
+        assertEquals(
+                "nothing to change\n",
+                cluster.done(
+                        "importMetadata -c DefaultCluster -f " + theirs.resolve("metadata.json")));
     }
 
     @Test
     void apachesLibraryGetsTimeSpansAndTheOffsetsOfMembers() {
-        List<Long> stored = cluster.json("printMsg -t orders").arrayOrEmpty("messages").toObjects(it -> it.requireLong("storeTimestamp"));
+        List<Long> stored =
+                cluster.json("printMsg -t orders")
+                        .arrayOrEmpty("messages")
+                        .toObjects(it -> it.requireLong("storeTimestamp"));
         String span = "span broker-a 0 min=" + stored.get(0) + " max=" + stored.get(1);
         String group = cluster.nameServer() + " orders billing";
-        apache.awaitPrinted(span + " consumed=" + stored.get(0) + " waiting=true", "@inspect " + group);
+        apache.awaitPrinted(
+                span + " consumed=" + stored.get(0) + " waiting=true", "@inspect " + group);
         apache.awaitPrinted("No Any Consumer online", "@inspect " + group);
 
         apache.run("@consume " + group);
 
         apache.awaitPrinted("offset broker-a 0 2", "@inspect " + group);
-        apache.awaitPrinted(span + " consumed=" + stored.get(1) + " waiting=false", "@inspect " + group);
-        JsonObject member = cluster.json("consumerStatus -g billing").arrayOrEmpty("members").toObjects(it -> it).get(0);
+        apache.awaitPrinted(
+                span + " consumed=" + stored.get(1) + " waiting=false", "@inspect " + group);
+        JsonObject member =
+                cluster.json("consumerStatus -g billing")
+                        .arrayOrEmpty("members")
+                        .toObjects(it -> it)
+                        .get(0);
         assertEquals("*", member.requireObject("subscriptions").requireString("orders"));
     }
 
@@ -145,7 +179,11 @@ class ApacheCommandsIT {
     private static List<Object> contents(Path folder) throws IOException {
         JsonObject file = WireJson.object(Files.readAllBytes(folder.resolve("metadata.json")));
         return List.of(
-                file.requireObject("topicConfigTable").toMap(JsonValue::asString, it -> TopicConfigJson.read(it.asObject())),
-                file.requireObject("subscriptionGroupTable").toMap(JsonValue::asString, it -> SubscriptionGroupConfigJson.read(it.asObject())));
+                file.requireObject("topicConfigTable")
+                        .toMap(JsonValue::asString, it -> TopicConfigJson.read(it.asObject())),
+                file.requireObject("subscriptionGroupTable")
+                        .toMap(
+                                JsonValue::asString,
+                                it -> SubscriptionGroupConfigJson.read(it.asObject())));
     }
 }

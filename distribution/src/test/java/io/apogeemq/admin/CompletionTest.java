@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tries the generated scripts in the real shells. */
 class CompletionTest {
     /** Calls the function as bash does after the words of each argument. */
-    private static final String BASH = """
+    private static final String BASH =
+            """
             source ./completion
             complete -p mqadmin >/dev/null || exit 1
             for line in "$@"; do
@@ -31,7 +32,8 @@ class CompletionTest {
             """;
 
     /** Types each argument and a tab into an interactive zsh, and prints the line that results. */
-    private static final String ZSH = """
+    private static final String ZSH =
+            """
             zmodload zsh/zpty
             zpty shell zsh -f -i
             zpty -w shell 'autoload compinit; compinit -u -D; source ./completion; mqadmin() { print -r -- "$*" >>typed }; print RE""ADY'
@@ -48,19 +50,46 @@ class CompletionTest {
 
     @Test
     void bashCompletesCommandsOptionsAndFormats() throws IOException {
-        assertEquals(List.of("wipeWritePerm", "printMsg printMsgByQueue", "--readQueueNums", "json", "", "zsh"),
-                run("bash", BASH, "mqadmin wip", "mqadmin help printM", "mqadmin updateTopic -t orders --rea",
-                        "mqadmin topicList --output j", "mqadmin updateTopic -t ", "mqadmin completion z"));
+        assertEquals(
+                List.of(
+                        "wipeWritePerm",
+                        "printMsg printMsgByQueue",
+                        "--readQueueNums",
+                        "json",
+                        "",
+                        "zsh"),
+                run(
+                        "bash",
+                        BASH,
+                        "mqadmin wip",
+                        "mqadmin help printM",
+                        "mqadmin updateTopic -t orders --rea",
+                        "mqadmin topicList --output j",
+                        "mqadmin updateTopic -t ",
+                        "mqadmin completion z"));
     }
 
     @Test
     void zshCompletesCommandsOptionsAndFiles() throws IOException {
         Files.writeString(folder.resolve("topics.json"), "[]");
 
-        assertEquals(List.of("wipeWritePerm", "help queryCq", "updateTopic -t orders --readQueueNums", "topicList --output json",
-                        "updateTopicList -f topics.json", "electMaster -bn a --controllerAddress"),
-                run("zsh", ZSH, "mqadmin wip", "mqadmin help queryC", "mqadmin updateTopic -t orders --rea", "mqadmin topicList --output j",
-                        "mqadmin updateTopicList -f top", "mqadmin electMaster -bn a --con"));
+        assertEquals(
+                List.of(
+                        "wipeWritePerm",
+                        "help queryCq",
+                        "updateTopic -t orders --readQueueNums",
+                        "topicList --output json",
+                        "updateTopicList -f topics.json",
+                        "electMaster -bn a --controllerAddress"),
+                run(
+                        "zsh",
+                        ZSH,
+                        "mqadmin wip",
+                        "mqadmin help queryC",
+                        "mqadmin updateTopic -t orders --rea",
+                        "mqadmin topicList --output j",
+                        "mqadmin updateTopicList -f top",
+                        "mqadmin electMaster -bn a --con"));
     }
 
     @Test
@@ -72,8 +101,12 @@ class CompletionTest {
     }
 
     private List<String> run(String shell, String driver, String... lines) throws IOException {
-        assumeTrue(Stream.of(System.getenv("PATH").split(":")).anyMatch(it -> Files.isExecutable(Path.of(it, shell))), shell + " is not installed");
-        Files.writeString(folder.resolve("completion"), CommandLineRun.of("completion", shell).out());
+        assumeTrue(
+                Stream.of(System.getenv("PATH").split(":"))
+                        .anyMatch(it -> Files.isExecutable(Path.of(it, shell))),
+                shell + " is not installed");
+        Files.writeString(
+                folder.resolve("completion"), CommandLineRun.of("completion", shell).out());
         Files.writeString(folder.resolve("driver"), driver);
         List<String> command = new ArrayList<>(List.of(shell, "-f", "driver"));
         command.addAll(List.of(lines));

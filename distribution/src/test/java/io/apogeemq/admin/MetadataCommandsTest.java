@@ -46,32 +46,50 @@ class MetadataCommandsTest {
         source.done("updateQuota -g billing --messages 200");
         source.done("updateTopic -c DefaultCluster -t %DLQ%billing -r 1 -w 1");
         Path file = folder.resolve("metadata.json");
-        assertEquals("export " + file + " success\n", source.done("exportMetadata -c DefaultCluster -f " + folder));
-        assertFalse(Files.readString(file).matches("(?s).*(TBW102|%DLQ%|broker-a|TOOLS_CONSUMER).*"));
-        String apply = "importMetadata -c DefaultCluster -n " + target.nameServerAddress() + " -f " + file;
+        assertEquals(
+                "export " + file + " success\n",
+                source.done("exportMetadata -c DefaultCluster -f " + folder));
+        assertFalse(
+                Files.readString(file).matches("(?s).*(TBW102|%DLQ%|broker-a|TOOLS_CONSUMER).*"));
+        String apply =
+                "importMetadata -c DefaultCluster -n " + target.nameServerAddress() + " -f " + file;
 
         String planned = source.done(apply + " --dryRun");
-        assertTrue(planned.matches("(?s).*create +topic +orders +8 read and 6 write queues.*create +group +billing.*dry run.*"), planned);
+        assertTrue(
+                planned.matches(
+                        "(?s).*create +topic +orders +8 read and 6 write queues.*create +group +billing.*dry run.*"),
+                planned);
         assertEquals(1, CommandLineRun.at(target, "topicRoute", "-t", "orders").exitCode());
 
         source.assertPrints("import success", apply);
         try (AdminClient admin = AdminClient.connect(target.nameServerAddress())) {
-            BrokerContents copy = admin.cluster().contents(admin.cluster().master("broker-a").address());
-            assertEquals(TopicConfig.of("orders", 8, 6, 6).withAttributes(Map.of("message.type", "FIFO")), copy.topics().get("orders"));
+            BrokerContents copy =
+                    admin.cluster().contents(admin.cluster().master("broker-a").address());
+            assertEquals(
+                    TopicConfig.of("orders", 8, 6, 6)
+                            .withAttributes(Map.of("message.type", "FIFO")),
+                    copy.topics().get("orders"));
             assertEquals(5, copy.groups().get("billing").retryMaxTimes());
-            assertEquals(List.of("200"), List.copyOf(copy.groups().get("billing").attributes().values()));
+            assertEquals(
+                    List.of("200"),
+                    List.copyOf(copy.groups().get("billing").attributes().values()));
         }
         assertEquals("nothing to change\n", source.done(apply));
-        assertEquals("nothing to change\n", source.done("importMetadata -c DefaultCluster -f " + file));
+        assertEquals(
+                "nothing to change\n", source.done("importMetadata -c DefaultCluster -f " + file));
 
         source.done("exportMetadata -c DefaultCluster -t -s -f " + folder);
         assertTrue(Files.readString(folder.resolve("topic.json")).contains("%DLQ%billing"));
     }
 
     @Test
-    void anImportUpdatesSettingsButNeverTheQueuesOfAnExistingTopic(@TempDir Path folder) throws IOException {
+    void anImportUpdatesSettingsButNeverTheQueuesOfAnExistingTopic(@TempDir Path folder)
+            throws IOException {
         source.done("updateTopic -c DefaultCluster -t live -r 4 -w 4");
-        Path file = Files.writeString(folder.resolve("topic.json"), """
+        Path file =
+                Files.writeString(
+                        folder.resolve("topic.json"),
+                        """
                 {"topicConfigTable": {
                   "live": {"topicName": "live", "readQueueNums": 2, "writeQueueNums": 2, "perm": 4},
                   "single": {"topicName": "single", "readQueueNums": 1, "writeQueueNums": 1}}}
@@ -89,32 +107,53 @@ class MetadataCommandsTest {
     @Test
     void anInterruptedImportIsCompleted(@TempDir Path folder) throws IOException {
         source.done("updateTopic -t half -r 3 -w 3 -b " + source.address("broker-a"));
-        Path file = Files.writeString(folder.resolve("topic.json"), """
+        Path file =
+                Files.writeString(
+                        folder.resolve("topic.json"),
+                        """
                 {"topicConfigTable": {"half": {"topicName": "half", "readQueueNums": 6, "writeQueueNums": 6}}}
                 """);
 
-        assertEquals(1, source.json("importMetadata -c DefaultCluster -f " + file).arrayOrEmpty("changes").size());
+        assertEquals(
+                1,
+                source.json("importMetadata -c DefaultCluster -f " + file)
+                        .arrayOrEmpty("changes")
+                        .size());
 
         assertEquals(List.of(3, 3), readQueues("half"));
     }
 
     @Test
     void listsGoToEveryMasterAsTheyAreWritten(@TempDir Path folder) throws IOException {
-        Path topics = Files.writeString(folder.resolve("topics.json"), """
+        Path topics =
+                Files.writeString(
+                        folder.resolve("topics.json"),
+                        """
                 [{"topicName": "listed", "readQueueNums": 3, "writeQueueNums": 3, "attributes": {"message.type": "DELAY"}}]
                 """);
-        Path groups = Files.writeString(folder.resolve("groups.json"), "[{\"groupName\": \"audit\", \"retryMaxTimes\": 7}]");
+        Path groups =
+                Files.writeString(
+                        folder.resolve("groups.json"),
+                        "[{\"groupName\": \"audit\", \"retryMaxTimes\": 7}]");
 
         source.done("updateTopicList -c DefaultCluster -f " + topics);
         source.done("updateSubGroupList -c DefaultCluster -f " + groups);
 
         assertEquals(List.of(3, 3), readQueues("listed"));
-        assertEquals(2, source.done("getConsumerConfig -g audit").lines().filter(it -> it.matches("retryMaxTimes += +7")).count());
+        assertEquals(
+                2,
+                source.done("getConsumerConfig -g audit")
+                        .lines()
+                        .filter(it -> it.matches("retryMaxTimes += +7"))
+                        .count());
     }
 
     @Test
     void aListThatABrokerRefusesChangesNothing(@TempDir Path folder) throws IOException {
-        Path file = Files.writeString(folder.resolve("topics.json"), "[{\"topicName\": \"Good\"}, {\"topicName\": \"TBW102\"}]");
+        Path file =
+                Files.writeString(
+                        folder.resolve("topics.json"),
+                        "[{\"topicName\": \"Good\"}, {\"topicName\": \"TBW102\"}]");
 
         source.assertFails(1, "TBW102", "updateTopicList -c DefaultCluster -f " + file);
 
@@ -123,17 +162,25 @@ class MetadataCommandsTest {
 
     @Test
     void exportsTheMainSettings(@TempDir Path folder) throws IOException {
-        String file = source.json("exportConfigs -c DefaultCluster -f " + folder).requireString("file");
+        String file =
+                source.json("exportConfigs -c DefaultCluster -f " + folder).requireString("file");
 
         JsonObject configs = WireJson.object(Files.readAllBytes(Path.of(file)));
         assertEquals(2, configs.requireObject("clusterScale").requireInt("masterBrokerSize"));
-        assertEquals("broker-b", configs.requireObject("brokerConfigs").requireObject("broker-b").requireString("brokerName"));
-        source.assertFails(1, "choose a folder with -f", "exportConfigs -c DefaultCluster -f " + file);
+        assertEquals(
+                "broker-b",
+                configs.requireObject("brokerConfigs")
+                        .requireObject("broker-b")
+                        .requireString("brokerName"));
+        source.assertFails(
+                1, "choose a folder with -f", "exportConfigs -c DefaultCluster -f " + file);
     }
 
     private static List<Integer> readQueues(String topic) {
         try (AdminClient admin = AdminClient.connect(source.nameServer())) {
-            return admin.topics().route(topic).queueDatas().stream().map(QueueData::readQueueNums).toList();
+            return admin.topics().route(topic).queueDatas().stream()
+                    .map(QueueData::readQueueNums)
+                    .toList();
         }
     }
 }

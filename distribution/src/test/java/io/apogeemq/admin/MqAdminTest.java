@@ -97,7 +97,8 @@ class MqAdminTest {
         CommandLineRun option = CommandLineRun.of("printMsg", "-t", "orders", "-l", "parent");
 
         assertEquals(2, command.exitCode());
-        assertTrue(command.err().matches("(?s).*is not offered: .*'mqadmin bench'.*"), command.err());
+        assertTrue(
+                command.err().matches("(?s).*is not offered: .*'mqadmin bench'.*"), command.err());
         assertEquals(2, option.exitCode());
         assertTrue(option.err().contains("option '-l' is not offered: "), option.err());
     }
@@ -107,14 +108,17 @@ class MqAdminTest {
         CommandTable table = CommandTable.complete();
         for (NotOffered.Reason reason : NotOffered.COMMANDS) {
             reason.names().forEach(name -> assertTrue(table.find(name).isEmpty(), name));
-            Pattern.compile("'mqadmin (\\w+)").matcher(reason.text()).results()
+            Pattern.compile("'mqadmin (\\w+)")
+                    .matcher(reason.text())
+                    .results()
                     .forEach(it -> assertTrue(table.find(it.group(1)).isPresent(), it.group()));
         }
     }
 
     @Test
     void acceptsTheBlankBehindSomeLongOptionsOfRocketMq() {
-        CommandLineRun run = CommandLineRun.of("printMsg", "-t", "orders", "--charsetName ", "none");
+        CommandLineRun run =
+                CommandLineRun.of("printMsg", "-t", "orders", "--charsetName ", "none");
 
         assertTrue(run.err().contains("'none' is not a character set"), run.err());
     }

@@ -11,11 +11,11 @@ import io.apogeemq.client.consumer.FilterExpression;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendOptions;
-import io.apogeemq.e2e.Deadline;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.TagHash;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.protocol.admin.ConsumeQueueEntries;
 import io.apogeemq.remoting.protocol.route.QueueData;
@@ -45,14 +45,28 @@ class OperatorCommandsTest {
     static void start() {
         cluster = new TwoBrokers(home);
         cluster.done("updateTopic -c DefaultCluster -t orders -r 2 -w 2");
-        try (Producer producer = Producer.builder().nameServers(cluster.nameServer()).group("shop").build()) {
+        try (Producer producer =
+                Producer.builder().nameServers(cluster.nameServer()).group("shop").build()) {
             var queue = new MessageQueue("orders", "broker-a", 0);
-            SendOptions there = SendOptions.DEFAULT.withTimeout(Deadline.LONG).withSelector((all, message) -> queue);
+            SendOptions there =
+                    SendOptions.DEFAULT
+                            .withTimeout(Deadline.LONG)
+                            .withSelector((all, message) -> queue);
             producer.send(Message.builder("orders").tags("created").body("first").build(), there);
-            producer.send(Message.builder("orders").tags("paid").body("second\u001b[2J").build(), there);
-            producer.send(Message.builder("orders").tags("paid").body("\u4e2d\u6587".getBytes(Charset.forName("GBK"))).build(), there);
+            producer.send(
+                    Message.builder("orders").tags("paid").body("second\u001b[2J").build(), there);
+            producer.send(
+                    Message.builder("orders")
+                            .tags("paid")
+                            .body("\u4e2d\u6587".getBytes(Charset.forName("GBK")))
+                            .build(),
+                    there);
         }
-        Deadline.await(() -> cluster.run("queryMsgByOffset -t orders -b broker-a -i 0 -o 2").exitCode() == 0, () -> "the messages are not readable");
+        Deadline.await(
+                () ->
+                        cluster.run("queryMsgByOffset -t orders -b broker-a -i 0 -o 2").exitCode()
+                                == 0,
+                () -> "the messages are not readable");
     }
 
     @AfterAll
@@ -62,19 +76,29 @@ class OperatorCommandsTest {
 
     @Test
     void aBrokerLeavesTheRoutesOfProducersAndReturns() {
-        cluster.assertPrints("wipe write perm of broker[broker-b] in name server[" + cluster.nameServer() + "] OK, ", "wipeWritePerm -b broker-b");
+        cluster.assertPrints(
+                "wipe write perm of broker[broker-b] in name server["
+                        + cluster.nameServer()
+                        + "] OK, ",
+                "wipeWritePerm -b broker-b");
         assertEquals(Map.of("broker-a", 6, "broker-b", 4), permissions("orders"));
 
-        assertEquals(List.of(cluster.nameServer()), cluster.json("addWritePerm -b broker-b").arrayOrEmpty("nameServers").toStrings());
+        assertEquals(
+                List.of(cluster.nameServer()),
+                cluster.json("addWritePerm -b broker-b").arrayOrEmpty("nameServers").toStrings());
         assertEquals(Map.of("broker-a", 6, "broker-b", 6), permissions("orders"));
-        cluster.assertFails(1, "no broker is registered with the name 'broker-x'", "wipeWritePerm -b broker-x");
+        cluster.assertFails(
+                1, "no broker is registered with the name 'broker-x'", "wipeWritePerm -b broker-x");
     }
 
     @Test
     void aNameServerThatIsDownDoesNotStopTheChangeOnTheOthers() {
         String both = "127.0.0.1:" + TestPorts.next() + ";" + cluster.nameServer();
 
-        cluster.assertFails(1, "1 of 2 nameServers failed", "updateOrderConf -n " + both + " -t half -m put -v broker-a:1");
+        cluster.assertFails(
+                1,
+                "1 of 2 nameServers failed",
+                "updateOrderConf -n " + both + " -t half -m put -v broker-a:1");
 
         cluster.assertPrints("orderConf=[broker-a:1]", "updateOrderConf -t half -m get");
     }
@@ -84,22 +108,30 @@ class OperatorCommandsTest {
         cluster.done("updateTopic -c DefaultCluster -t refunds -r 3 -w 2 -a +message.type=FIFO");
         String broker = cluster.address("broker-a");
 
-        cluster.assertPrints("update topic perm from 6 to 4 in " + broker + " success.", "updateTopicPerm -c DefaultCluster -t refunds -p 4");
+        cluster.assertPrints(
+                "update topic perm from 6 to 4 in " + broker + " success.",
+                "updateTopicPerm -c DefaultCluster -t refunds -p 4");
 
         assertEquals(Map.of("broker-a", 4, "broker-b", 4), permissions("refunds"));
         try (AdminClient admin = AdminClient.direct(broker)) {
-            assertEquals(TopicConfig.of("refunds", 3, 2, 4).withAttributes(Map.of("message.type", "FIFO")),
+            assertEquals(
+                    TopicConfig.of("refunds", 3, 2, 4)
+                            .withAttributes(Map.of("message.type", "FIFO")),
                     admin.cluster().contents(broker).topics().get("refunds"));
         }
-        cluster.assertPrints("new perm equals to the old one!", "updateTopicPerm -t refunds -p 4 -b " + broker);
-        cluster.assertFails(1, "does not have topic 'refund'", "updateTopicPerm -t refund -p 4 -b " + broker);
+        cluster.assertPrints(
+                "new perm equals to the old one!", "updateTopicPerm -t refunds -p 4 -b " + broker);
+        cluster.assertFails(
+                1, "does not have topic 'refund'", "updateTopicPerm -t refund -p 4 -b " + broker);
         assertEquals("DefaultCluster\n", cluster.done("topicClusterList -t refunds"));
     }
 
     @Test
     void theOrderConfigurationIsAnEntryOfTheKeyValueStore() {
         cluster.done("updateKvConfig -s ORDER_TOPIC_CONFIG -k fifo -v broker-a:2");
-        assertEquals("broker-a:2", cluster.json("updateOrderConf -t fifo -m get").requireString("orderConf"));
+        assertEquals(
+                "broker-a:2",
+                cluster.json("updateOrderConf -t fifo -m get").requireString("orderConf"));
         cluster.done("deleteKvConfig -s ORDER_TOPIC_CONFIG -k fifo");
         cluster.assertFails(1, "has no order configuration", "updateOrderConf -t fifo -m get");
 
@@ -112,21 +144,35 @@ class OperatorCommandsTest {
 
     @Test
     void settingsOfNameServersAreChangedAndShown() {
-        assertEquals(0, cluster.run("updateNamesrvConfig -k orderMessageEnable -v true").exitCode());
+        assertEquals(
+                0, cluster.run("updateNamesrvConfig -k orderMessageEnable -v true").exitCode());
 
-        assertEquals("true", cluster.json("getNamesrvConfig").requireObject("nameServers").requireObject(cluster.nameServer()).requireString("orderMessageEnable"));
-        cluster.assertFails(1, "orderMessageEnable", "updateNamesrvConfig -k orderMesageEnable -v true");
-        assertEquals(0, cluster.run("updateNamesrvConfig -k orderMessageEnable -v false").exitCode());
+        assertEquals(
+                "true",
+                cluster.json("getNamesrvConfig")
+                        .requireObject("nameServers")
+                        .requireObject(cluster.nameServer())
+                        .requireString("orderMessageEnable"));
+        cluster.assertFails(
+                1, "orderMessageEnable", "updateNamesrvConfig -k orderMesageEnable -v true");
+        assertEquals(
+                0, cluster.run("updateNamesrvConfig -k orderMessageEnable -v false").exitCode());
     }
 
     @Test
     void printsATopicByTagTimeAndCharacterSet() {
         String all = cluster.done("printMsg -t orders");
-        assertTrue(all.startsWith("minOffset=0, maxOffset=3, MessageQueue [topic=orders, brokerName=broker-a, queueId=0]\n"), all);
+        assertTrue(
+                all.startsWith(
+                        "minOffset=0, maxOffset=3, MessageQueue [topic=orders, brokerName=broker-a, queueId=0]\n"),
+                all);
         assertTrue(all.contains("BODY: first\n") && !all.contains("\u001b"), all);
 
-        assertEquals(List.of("second\u001b[2J", "\u4e2d\u6587"),
-                cluster.json("printMsg -t orders -s paid -c GBK").arrayOrEmpty("messages").toObjects(it -> it.requireString("body")));
+        assertEquals(
+                List.of("second\u001b[2J", "\u4e2d\u6587"),
+                cluster.json("printMsg -t orders -s paid -c GBK")
+                        .arrayOrEmpty("messages")
+                        .toObjects(it -> it.requireString("body")));
         assertEquals(0, cluster.json("printMsg -t orders -e 1000").arrayOrEmpty("messages").size());
         assertFalse(cluster.done("printMsg -t orders -d false").contains("first"));
         cluster.assertFails(2, "is not a character set", "printMsg -t orders -c klingon");
@@ -136,64 +182,113 @@ class OperatorCommandsTest {
     void countsTheTagsOfAQueue() {
         String queue = "printMsgByQueue -t orders -a broker-a -i 0";
 
-        assertEquals(List.of(List.of("Tag:", "paid", "Count:", "2"), List.of("Tag:", "created", "Count:", "1")),
+        assertEquals(
+                List.of(
+                        List.of("Tag:", "paid", "Count:", "2"),
+                        List.of("Tag:", "created", "Count:", "1")),
                 cluster.done(queue + " -f true").lines().map(CommandLineRun::words).toList());
         JsonObject both = cluster.json(queue + " -f true -p true");
         assertEquals(3, both.arrayOrEmpty("messages").size());
         assertEquals(2, both.requireObject("tags").requireInt("paid"));
-        cluster.assertFails(1, "has no queue 2", "printMsgByQueue -t orders -a broker-a -i 2 -p true");
+        cluster.assertFails(
+                1, "has no queue 2", "printMsgByQueue -t orders -a broker-a -i 2 -p true");
     }
 
     @Test
     void entriesOfAQueuePointToItsMessages() {
-        JsonObject message = firstOf(cluster.json("queryMsgByOffset -t orders -b broker-a -i 0 -o 1"));
+        JsonObject message =
+                firstOf(cluster.json("queryMsgByOffset -t orders -b broker-a -i 0 -o 1"));
         String queryCq = "queryCq -t orders -q 0 -b " + cluster.address("broker-a");
 
-        var found = ConsumeQueueEntries.fromJson(cluster.done(queryCq + " -i 1 --output json").getBytes(StandardCharsets.UTF_8));
+        var found =
+                ConsumeQueueEntries.fromJson(
+                        cluster.done(queryCq + " -i 1 --output json")
+                                .getBytes(StandardCharsets.UTF_8));
 
         assertEquals(2, found.entries().size());
-        assertEquals(new ConsumeQueueEntries.Entry(message.requireLong("commitLogOffset"), message.requireInt("storeSize"), TagHash.of("paid"), false, ""), found.entries().get(0));
+        assertEquals(
+                new ConsumeQueueEntries.Entry(
+                        message.requireLong("commitLogOffset"),
+                        message.requireInt("storeSize"),
+                        TagHash.of("paid"),
+                        false,
+                        ""),
+                found.entries().get(0));
         cluster.assertPrints("nobody@orders is not online!", queryCq + " -i 0 -g nobody");
         cluster.assertFails(1, "ends before 3", queryCq + " -i 4294967296");
-        cluster.assertFails(1, "has the offsets 0 to 2", "queryMsgByOffset -t orders -b broker-a -i 0 -o 3");
+        cluster.assertFails(
+                1, "has the offsets 0 to 2", "queryMsgByOffset -t orders -b broker-a -i 0 -o 3");
     }
 
     @Test
     void aMessageIsSentAgainByItsId() {
         cluster.done("updateTopic -t again -r 1 -w 1 -b " + cluster.address("broker-a"));
         String id = cluster.json("sendMessage -t again -p twice").requireString("offsetMsgId");
-        Deadline.await(() -> cluster.run("queryMsgById -t again -i " + id).exitCode() == 0, () -> "no message " + id);
+        Deadline.await(
+                () -> cluster.run("queryMsgById -t again -i " + id).exitCode() == 0,
+                () -> "no message " + id);
 
         cluster.assertPrints("SEND_OK", "queryMsgById -t again -s true -i " + id);
 
-        Deadline.await(() -> cluster.run("queryMsgByOffset -t again -b broker-a -i 0 -o 1").out().contains("twice"), () -> "no second message");
+        Deadline.await(
+                () ->
+                        cluster.run("queryMsgByOffset -t again -b broker-a -i 0 -o 1")
+                                .out()
+                                .contains("twice"),
+                () -> "no second message");
     }
 
     @Test
     void membersReportTheirQueuesAndProducersAreListed(@TempDir Path folder) throws IOException {
-        cluster.assertFails(1, "no member of group 'billing' is online", "consumerStatus -g billing");
-        try (PushConsumer consumer = PushConsumer.builder().nameServers(cluster.nameServer()).group("billing")
-                        .subscribe("orders", FilterExpression.tags("paid")).listener(message -> ConsumeResult.SUCCESS).build();
-                Producer producer = Producer.builder().nameServers(cluster.nameServer()).group("till").build()) {
+        cluster.assertFails(
+                1, "no member of group 'billing' is online", "consumerStatus -g billing");
+        try (PushConsumer consumer =
+                        PushConsumer.builder()
+                                .nameServers(cluster.nameServer())
+                                .group("billing")
+                                .subscribe("orders", FilterExpression.tags("paid"))
+                                .listener(message -> ConsumeResult.SUCCESS)
+                                .build();
+                Producer producer =
+                        Producer.builder()
+                                .nameServers(cluster.nameServer())
+                                .group("till")
+                                .build()) {
             String one = "consumerStatus -g billing -i " + consumer.clientId();
-            Deadline.await(() -> cluster.run(one).out().matches("(?s).*orders +broker-a +1 .*"), () -> cluster.run(one).toString());
+            Deadline.await(
+                    () -> cluster.run(one).out().matches("(?s).*orders +broker-a +1 .*"),
+                    () -> cluster.run(one).toString());
 
-            cluster.assertPrints("Same subscription in the same group of consumer\nRebalance OK", "consumerStatus -g billing -s -f " + folder);
-            assertTrue(Files.readString(folder.resolve(consumer.clientId())).contains("#Consumer jstack#"));
-            assertTrue(cluster.json("consumerStatus -g billing").booleanOr("sameSubscription", false));
+            cluster.assertPrints(
+                    "Same subscription in the same group of consumer\nRebalance OK",
+                    "consumerStatus -g billing -s -f " + folder);
+            assertTrue(
+                    Files.readString(folder.resolve(consumer.clientId()))
+                            .contains("#Consumer jstack#"));
+            assertTrue(
+                    cluster.json("consumerStatus -g billing").booleanOr("sameSubscription", false));
             String broker = cluster.address("broker-a");
-            assertTrue(cluster.done("queryCq -t orders -q 0 -i 0 -c 2 -g billing -b " + broker).matches("(?s).*eval=false.*eval=true.*"));
+            assertTrue(
+                    cluster.done("queryCq -t orders -q 0 -i 0 -c 2 -g billing -b " + broker)
+                            .matches("(?s).*eval=false.*eval=true.*"));
 
             cluster.done("updateTopic -t receipts -b " + broker);
-            producer.send(Message.builder("receipts").body("one").build(), SendOptions.DEFAULT.withTimeout(Deadline.LONG));
-            Deadline.await(() -> CommandLineRun.of("producer", "-b", broker).out().contains("producer group (till) instance : clientId="),
+            producer.send(
+                    Message.builder("receipts").body("one").build(),
+                    SendOptions.DEFAULT.withTimeout(Deadline.LONG));
+            Deadline.await(
+                    () ->
+                            CommandLineRun.of("producer", "-b", broker)
+                                    .out()
+                                    .contains("producer group (till) instance : clientId="),
                     () -> "the producer is not listed");
         }
     }
 
     @Test
     void cleaningUpTakesTheClusterUnderBothNames() {
-        for (String command : List.of("cleanExpiredCQ", "deleteExpiredCommitLog", "cleanUnusedTopic")) {
+        for (String command :
+                List.of("cleanExpiredCQ", "deleteExpiredCommitLog", "cleanUnusedTopic")) {
             assertEquals("success\n", cluster.done(command + " --cluster DefaultCluster"));
             assertEquals("success\n", cluster.done(command + " --clusterName DefaultCluster"));
         }
@@ -216,8 +311,12 @@ class OperatorCommandsTest {
 
             assertDone(CommandLineRun.at(server, "cleanUnusedTopic"));
 
-            Deadline.await(() -> find(other, "orphan").isEmpty(), () -> "the queues are still there");
-            assertTrue(CommandLineRun.at(server, "printMsg", "-t", "kept").out().contains("BODY: hello"));
+            Deadline.await(
+                    () -> find(other, "orphan").isEmpty(), () -> "the queues are still there");
+            assertTrue(
+                    CommandLineRun.at(server, "printMsg", "-t", "kept")
+                            .out()
+                            .contains("BODY: hello"));
         }
     }
 
@@ -233,7 +332,8 @@ class OperatorCommandsTest {
 
     private static Map<String, Integer> permissions(String topic) {
         try (AdminClient admin = AdminClient.connect(cluster.nameServer())) {
-            return admin.topics().route(topic).queueDatas().stream().collect(Collectors.toMap(QueueData::brokerName, QueueData::perm));
+            return admin.topics().route(topic).queueDatas().stream()
+                    .collect(Collectors.toMap(QueueData::brokerName, QueueData::perm));
         }
     }
 }

@@ -20,7 +20,9 @@ final class TwoBrokers implements AutoCloseable {
     TwoBrokers(Path home) {
         first = CommandServer.start(home.resolve("a"));
         second = CommandServer.startSecond(first, home.resolve("b"), Optional.empty());
-        Deadline.await(() -> run("clusterList").out().contains("broker-b"), () -> "the NameServer does not know broker-b");
+        Deadline.await(
+                () -> run("clusterList").out().contains("broker-b"),
+                () -> "the NameServer does not know broker-b");
     }
 
     String nameServer() {

@@ -108,36 +108,57 @@ public final class ClientRelay {
                         ? List.copyOf(consumers.find(asked.group()).members())
                         : List.of(member(asked.group(), asked.clientId()));
         if (members.isEmpty()) {
-            reply.fail(ResponseCode.SYSTEM_ERROR, "No Any Consumer online in the consumer group: [" + asked.group() + "]");
+            reply.fail(
+                    ResponseCode.SYSTEM_ERROR,
+                    "No Any Consumer online in the consumer group: [" + asked.group() + "]");
             return;
         }
         Map<String, SortedMap<MessageQueue, Long>> offsets = new ConcurrentHashMap<>();
         CompletableFuture.allOf(
                         members.stream()
-                                .map(member -> offsetsOf(member, asked).thenAccept(table -> offsets.put(member.clientId(), table)))
+                                .map(
+                                        member ->
+                                                offsetsOf(member, asked)
+                                                        .thenAccept(
+                                                                table ->
+                                                                        offsets.put(
+                                                                                member.clientId(),
+                                                                                table)))
                                 .toArray(CompletableFuture[]::new))
                 .whenComplete((all, failure) -> answerOffsets(members, offsets, reply));
     }
 
-    private static CompletableFuture<SortedMap<MessageQueue, Long>> offsetsOf(ConsumerMember member, GetConsumerStatusRequestHeader asked) {
+    private static CompletableFuture<SortedMap<MessageQueue, Long>> offsetsOf(
+            ConsumerMember member, GetConsumerStatusRequestHeader asked) {
         return member.connection()
-                .call(RemotingCommand.request(RequestCode.GET_CONSUMER_STATUS_FROM_CLIENT, asked), STATUS_TIMEOUT)
+                .call(
+                        RemotingCommand.request(RequestCode.GET_CONSUMER_STATUS_FROM_CLIENT, asked),
+                        STATUS_TIMEOUT)
                 .thenApply(
                         answer -> {
                             try {
-                            if (answer.code() != ResponseCode.SUCCESS) {
-                                throw new RequestRefused(answer.code(), answer.remark());
-                            }
-                            return ConsumerStatus.fromJson(answer.bodyBytes()).messageQueueTable();
+                                if (answer.code() != ResponseCode.SUCCESS) {
+                                    throw new RequestRefused(answer.code(), answer.remark());
+                                }
+                                return ConsumerStatus.fromJson(answer.bodyBytes())
+                                        .messageQueueTable();
                             } finally {
                                 answer.release();
                             }
                         });
     }
 
-    private static void answerOffsets(List<ConsumerMember> members, Map<String, SortedMap<MessageQueue, Long>> offsets, Reply reply) {
-        List<String> silent = members.stream().map(ConsumerMember::clientId).filter(id -> !offsets.containsKey(id)).toList();
-        String remark = silent.isEmpty() ? null : "consumers " + silent + " did not report their offsets";
+    private static void answerOffsets(
+            List<ConsumerMember> members,
+            Map<String, SortedMap<MessageQueue, Long>> offsets,
+            Reply reply) {
+        List<String> silent =
+                members.stream()
+                        .map(ConsumerMember::clientId)
+                        .filter(id -> !offsets.containsKey(id))
+                        .toList();
+        String remark =
+                silent.isEmpty() ? null : "consumers " + silent + " did not report their offsets";
         if (offsets.isEmpty()) {
             reply.fail(ResponseCode.SYSTEM_ERROR, remark);
         } else {

@@ -73,7 +73,14 @@ public final class GroupAdminFeature {
         host.serve(QUERY_TOPICS_BY_CONSUMER, progress::topicsOfGroup, ADMIN, ANY_ROLE);
         host.serve(QUERY_SUBSCRIPTION_BY_CONSUMER, progress::subscription, ADMIN, ANY_ROLE);
 
-        var queues = new QueueAdmin(topics.configs(), consumers, offsets.committed(), store, host.identity().brokerName(), host.clock());
+        var queues =
+                new QueueAdmin(
+                        topics.configs(),
+                        consumers,
+                        offsets.committed(),
+                        store,
+                        host.identity().brokerName(),
+                        host.clock());
         host.serve(QUERY_CONSUME_TIME_SPAN, queues::timeSpans, ADMIN, ANY_ROLE);
         host.serve(QUERY_CONSUME_QUEUE, queues::entries, ADMIN, ANY_ROLE);
 

@@ -39,7 +39,13 @@ final class QueueAdmin {
     private final String brokerName;
     private final Clock clock;
 
-    QueueAdmin(TopicConfigs topics, ConsumerGroups consumers, ConsumerOffsets offsets, MessageReads store, String brokerName, Clock clock) {
+    QueueAdmin(
+            TopicConfigs topics,
+            ConsumerGroups consumers,
+            ConsumerOffsets offsets,
+            MessageReads store,
+            String brokerName,
+            Clock clock) {
         this.topics = requireNonNull(topics, "topics");
         this.consumers = requireNonNull(consumers, "consumers");
         this.offsets = requireNonNull(offsets, "offsets");
@@ -82,11 +88,22 @@ final class QueueAdmin {
         var header = QueryConsumeQueueRequestHeader.read(request.fields());
         String topic = header.topic();
         if (header.count() < 1 || header.count() > ConsumeQueueEntries.MAX_ENTRIES) {
-            reply.fail(ResponseCode.INVALID_PARAMETER, "count '" + header.count() + "' must be from 1 to " + ConsumeQueueEntries.MAX_ENTRIES);
+            reply.fail(
+                    ResponseCode.INVALID_PARAMETER,
+                    "count '"
+                            + header.count()
+                            + "' must be from 1 to "
+                            + ConsumeQueueEntries.MAX_ENTRIES);
             return;
         }
         if (!store.hasQueue(topic, header.queueId())) {
-            reply.fail(ResponseCode.SYSTEM_ERROR, "queue " + header.queueId() + " of topic '" + topic + "' does not exist, or never got a message");
+            reply.fail(
+                    ResponseCode.SYSTEM_ERROR,
+                    "queue "
+                            + header.queueId()
+                            + " of topic '"
+                            + topic
+                            + "' does not exist, or never got a message");
             return;
         }
         String group = header.consumerGroup();
@@ -94,14 +111,20 @@ final class QueueAdmin {
         long min = store.minOffset(topic, header.queueId());
         long max = store.maxOffset(topic, header.queueId());
         List<ConsumeQueueEntries.Entry> entries = new ArrayList<>();
-        for (long at = header.index(); at >= min && at < max && entries.size() < header.count(); at++) {
+        for (long at = header.index();
+                at >= min && at < max && entries.size() < header.count();
+                at++) {
             entries.add(entry(topic, header.queueId(), at, subscription));
         }
-        String note = group.isEmpty() || subscription.isPresent() ? "" : group + "@" + topic + " is not online!";
+        String note =
+                group.isEmpty() || subscription.isPresent()
+                        ? ""
+                        : group + "@" + topic + " is not online!";
         Answers.body(reply, new ConsumeQueueEntries(min, max, entries, subscription, note));
     }
 
-    private ConsumeQueueEntries.Entry entry(String topic, int queueId, long queueOffset, Optional<SubscriptionData> subscription) {
+    private ConsumeQueueEntries.Entry entry(
+            String topic, int queueId, long queueOffset, Optional<SubscriptionData> subscription) {
         var tagsCode = new AtomicLong();
         EntryFilter noting =
                 code -> {
@@ -117,14 +140,19 @@ final class QueueAdmin {
                             found.bytes(),
                             tagsCode.get(),
                             subscription.filter(it -> accepts(it, tagsCode.get())).isPresent(),
-                            subscription.filter(it -> !it.isTagType()).isPresent() ? "SQL92 filters are not tried here" : "");
+                            subscription.filter(it -> !it.isTagType()).isPresent()
+                                    ? "SQL92 filters are not tried here"
+                                    : "");
                 }
             }
         }
-        return new ConsumeQueueEntries.Entry(-1, 0, 0, false, "the message is damaged or has expired");
+        return new ConsumeQueueEntries.Entry(
+                -1, 0, 0, false, "the message is damaged or has expired");
     }
 
     private static boolean accepts(SubscriptionData subscription, long tagsCode) {
-        return subscription.isTagType() && (subscription.codeSet().isEmpty() || subscription.codeSet().contains((int) tagsCode));
+        return subscription.isTagType()
+                && (subscription.codeSet().isEmpty()
+                        || subscription.codeSet().contains((int) tagsCode));
     }
 }

@@ -48,6 +48,8 @@ final class LostTopics {
 
     /** Whether queues of this name belong to a topic that users create. */
     static boolean isOrdinary(String topic) {
-        return !TopicName.isSystem(topic) && !topic.startsWith(LIGHT_QUEUE_PREFIX) && TopicName.problem(topic).isEmpty();
+        return !TopicName.isSystem(topic)
+                && !topic.startsWith(LIGHT_QUEUE_PREFIX)
+                && TopicName.problem(topic).isEmpty();
     }
 }

@@ -75,10 +75,12 @@ public final class TopicDeletions implements StateTable, TopicDependent {
     }
 
     /** Deletes the messages of topics that don't exist; spares one that was created in the meantime. */
-    CompletableFuture<Optional<String>> deleteQueuesOf(List<String> unused, Confirmations confirmations, Executor executor) {
+    CompletableFuture<Optional<String>> deleteQueuesOf(
+            List<String> unused, Confirmations confirmations, Executor executor) {
         journal.change(
                 () -> {
-                    List<String> absent = unused.stream().filter(topic -> topics.find(topic).isEmpty()).toList();
+                    List<String> absent =
+                            unused.stream().filter(topic -> topics.find(topic).isEmpty()).toList();
                     List<StateEntry> entries = topics.entriesForDeleted(absent);
                     absent.forEach(topic -> entries.add(StateEntry.removal(NAME, topic)));
                     return entries;

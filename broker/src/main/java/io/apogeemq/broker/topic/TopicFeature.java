@@ -89,7 +89,9 @@ public final class TopicFeature {
         host.serve(GET_ALL_TOPIC_CONFIG, topics::all, ADMIN, ANY_ROLE);
         host.serve(GET_SYSTEM_TOPIC_LIST_FROM_BROKER, topics::systemTopics, ADMIN, ANY_ROLE);
         host.serve(GET_TOPIC_STATS_INFO, topics::stats, ADMIN, ANY_ROLE);
-        var unused = new UnusedQueues(configs, system, deletions, store, state.confirmations(), host.admin());
+        var unused =
+                new UnusedQueues(
+                        configs, system, deletions, store, state.confirmations(), host.admin());
         host.serve(CLEAN_UNUSED_TOPIC, unused::clean, ADMIN, ANY_ROLE);
         var summaries = new TopicSummaryRequests(configs, store, stats.counters());
         host.serve(LIST_TOPIC_SUMMARIES, summaries::list, ADMIN, ANY_ROLE);

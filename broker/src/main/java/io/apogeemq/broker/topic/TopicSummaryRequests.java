@@ -46,7 +46,8 @@ final class TopicSummaryRequests {
                         .toList();
         Map<String, Integer> queueCounts = store.queueCounts();
         List<TopicSummary> rows = new ArrayList<>();
-        for (TopicConfig topic : remaining.subList(0, Math.min(TOPICS_PER_PAGE, remaining.size()))) {
+        for (TopicConfig topic :
+                remaining.subList(0, Math.min(TOPICS_PER_PAGE, remaining.size()))) {
             String name = topic.topicName();
             long messages = 0;
             for (int queueId = queueCounts.getOrDefault(name, 0) - 1; queueId >= 0; queueId--) {

@@ -26,7 +26,13 @@ final class UnusedQueues {
     private final Confirmations confirmations;
     private final Executor admin;
 
-    UnusedQueues(TopicConfigs topics, SystemTopics system, TopicDeletions deletions, MessageReads store, Confirmations confirmations, Executor admin) {
+    UnusedQueues(
+            TopicConfigs topics,
+            SystemTopics system,
+            TopicDeletions deletions,
+            MessageReads store,
+            Confirmations confirmations,
+            Executor admin) {
         this.topics = topics;
         this.system = system;
         this.deletions = deletions;
@@ -38,7 +44,10 @@ final class UnusedQueues {
     /** RocketMQ's tool sends this to slaves, too. They delete what their master deletes. */
     void clean(RemotingCommand request, Reply reply) {
         if (!topics.isChangeable()) {
-            reply.send(RemotingCommand.response(ResponseCode.SUCCESS, "a slave deletes the queues that its master deletes"));
+            reply.send(
+                    RemotingCommand.response(
+                            ResponseCode.SUCCESS,
+                            "a slave deletes the queues that its master deletes"));
             return;
         }
         List<String> unused =
@@ -51,7 +60,11 @@ final class UnusedQueues {
             return;
         }
         confirmations.requireReplicas();
-        log.info("deleting queues without a topic on request topics={} peer={}", unused, reply.connection().remoteAddress());
-        Confirmations.answer(deletions.deleteQueuesOf(unused, confirmations, admin), reply, new byte[0]);
+        log.info(
+                "deleting queues without a topic on request topics={} peer={}",
+                unused,
+                reply.connection().remoteAddress());
+        Confirmations.answer(
+                deletions.deleteQueuesOf(unused, confirmations, admin), reply, new byte[0]);
     }
 }

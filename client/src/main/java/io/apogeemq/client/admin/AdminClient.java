@@ -94,7 +94,10 @@ public final class AdminClient implements AutoCloseable {
 
     /** Creates a client that uses the caller's connections. */
     public static AdminClient over(ClientConnections connections, Duration timeout) {
-        return new AdminClient(connections, false, new AdminCalls(connections, requireNonNull(timeout, "timeout")));
+        return new AdminClient(
+                connections,
+                false,
+                new AdminCalls(connections, requireNonNull(timeout, "timeout")));
     }
 
     /** The connections, to share with producers and consumers. */

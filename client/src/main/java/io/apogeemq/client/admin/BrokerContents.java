@@ -57,14 +57,20 @@ public final class BrokerContents {
 
     /** The names that the broker reserves for its own topics. */
     public Set<String> systemTopics() {
-        return Set.copyOf(TopicList.fromJson(table("system topics", RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER)).topicList());
+        return Set.copyOf(
+                TopicList.fromJson(
+                                table(
+                                        "system topics",
+                                        RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER))
+                        .topicList());
     }
 
     /** The settings of one topic; empty if this broker does not have it. */
     public Optional<TopicConfig> topic(String topic) {
         try {
             var header = new GetTopicConfigRequestHeader(topic, false);
-            Answer answer = ask("settings of '" + topic + "'", RequestCode.GET_TOPIC_CONFIG, header);
+            Answer answer =
+                    ask("settings of '" + topic + "'", RequestCode.GET_TOPIC_CONFIG, header);
             return Optional.of(TopicConfigJson.fromJson(answer.body()));
         } catch (BrokerRefusedException e) { // unknown to 4.9, and a missing topic has no sure code
             return Optional.ofNullable(topics().get(topic));
@@ -78,7 +84,10 @@ public final class BrokerContents {
             while (true) {
                 String after = all.isEmpty() ? "" : all.get(all.size() - 1).topic();
                 var header = new GetLagRequestHeader("", "", "", after);
-                var page = TopicSummaries.fromJson(ask("list of topics", RequestCode.LIST_TOPIC_SUMMARIES, header).body());
+                var page =
+                        TopicSummaries.fromJson(
+                                ask("list of topics", RequestCode.LIST_TOPIC_SUMMARIES, header)
+                                        .body());
                 all.addAll(page.topics());
                 if (page.isComplete() || page.topics().isEmpty()) {
                     return List.copyOf(all);
@@ -88,7 +97,9 @@ public final class BrokerContents {
             if (e.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
                 throw e;
             }
-            return topics().values().stream().map(it -> TopicSummary.of(it, TopicSummary.UNKNOWN, 0)).toList();
+            return topics().values().stream()
+                    .map(it -> TopicSummary.of(it, TopicSummary.UNKNOWN, 0))
+                    .toList();
         }
     }
 
@@ -105,8 +116,13 @@ public final class BrokerContents {
      * @param groups their attributes are changes: {@code +name} sets, {@code -name} removes
      */
     public void updateGroups(List<SubscriptionGroupConfig> groups) {
-        calls.ask("creation of groups", address,
-                RemotingCommand.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST, CommandHeader.EMPTY, new SubscriptionGroupList(groups).toJson()));
+        calls.ask(
+                "creation of groups",
+                address,
+                RemotingCommand.request(
+                        RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST,
+                        CommandHeader.EMPTY,
+                        new SubscriptionGroupList(groups).toJson()));
     }
 
     /**
@@ -115,8 +131,13 @@ public final class BrokerContents {
      * @param topics their attributes are changes: {@code +name} sets, {@code -name} removes
      */
     public void updateTopics(List<TopicConfig> topics) {
-        calls.ask("creation of topics", address,
-                RemotingCommand.request(RequestCode.UPDATE_AND_CREATE_TOPIC_LIST, CommandHeader.EMPTY, new TopicConfigList(topics).toJson()));
+        calls.ask(
+                "creation of topics",
+                address,
+                RemotingCommand.request(
+                        RequestCode.UPDATE_AND_CREATE_TOPIC_LIST,
+                        CommandHeader.EMPTY,
+                        new TopicConfigList(topics).toJson()));
     }
 
     /** Committed offsets by {@code topic@group} and queue id. */
@@ -167,7 +188,12 @@ public final class BrokerContents {
 
     /** Entries of a ConsumeQueue. */
     public ConsumeQueueEntries entries(QueryConsumeQueueRequestHeader range) {
-        return ConsumeQueueEntries.fromJson(ask("entries of a queue of '" + range.topic() + "'", RequestCode.QUERY_CONSUME_QUEUE, range).body());
+        return ConsumeQueueEntries.fromJson(
+                ask(
+                                "entries of a queue of '" + range.topic() + "'",
+                                RequestCode.QUERY_CONSUME_QUEUE,
+                                range)
+                        .body());
     }
 
     /** The bytes of the record that starts at an offset of the log. */

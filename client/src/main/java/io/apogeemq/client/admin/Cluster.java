@@ -206,13 +206,18 @@ public final class Cluster {
 
     /** Makes a broker delete the queues of topics that no longer exist. */
     public void cleanUnusedTopics(String brokerAddress) {
-        calls.ask("deletion of queues without a topic of broker '" + brokerAddress + "'", brokerAddress,
+        calls.ask(
+                "deletion of queues without a topic of broker '" + brokerAddress + "'",
+                brokerAddress,
                 RemotingCommand.request(RequestCode.CLEAN_UNUSED_TOPIC, CommandHeader.EMPTY));
     }
 
     /** The producers that are connected to a broker, by group. */
     public SortedMap<String, List<ConnectedProducer>> producers(String brokerAddress) {
-        return new TreeMap<>(ProducerTable.fromJson(read("producers", brokerAddress, RequestCode.GET_ALL_PRODUCER_INFO)).data());
+        return new TreeMap<>(
+                ProducerTable.fromJson(
+                                read("producers", brokerAddress, RequestCode.GET_ALL_PRODUCER_INFO))
+                        .data());
     }
 
     /**
@@ -220,9 +225,17 @@ public final class Cluster {
      *
      * @param withStacks whether to include the stacks of its threads
      */
-    public ConsumerRunningInfo consumerState(String brokerAddress, String group, String clientId, boolean withStacks) {
-        return ConsumerRunningInfo.fromJson(calls.ask("the state of client '" + clientId + "'", brokerAddress,
-                RemotingCommand.request(RequestCode.GET_CONSUMER_RUNNING_INFO, new GetConsumerRunningInfoRequestHeader(group, clientId, withStacks))).body());
+    public ConsumerRunningInfo consumerState(
+            String brokerAddress, String group, String clientId, boolean withStacks) {
+        return ConsumerRunningInfo.fromJson(
+                calls.ask(
+                                "the state of client '" + clientId + "'",
+                                brokerAddress,
+                                RemotingCommand.request(
+                                        RequestCode.GET_CONSUMER_RUNNING_INFO,
+                                        new GetConsumerRunningInfoRequestHeader(
+                                                group, clientId, withStacks)))
+                        .body());
     }
 
     /**

@@ -67,19 +67,30 @@ public final class Controllers {
     }
 
     /** The same, optionally also for members that still run. */
-    public void forgetBrokers(String controller, String clusterName, String brokerName, String ids, boolean evenIfAlive) {
+    public void forgetBrokers(
+            String controller,
+            String clusterName,
+            String brokerName,
+            String ids,
+            boolean evenIfAlive) {
         calls.ask(
                 "the removal of broker '" + brokerName + "' " + ids,
                 leader(controller),
                 RemotingCommand.request(
                         RequestCode.CLEAN_BROKER_DATA,
-                        new CleanBrokerDataRequestHeader(clusterName, brokerName, ids, evenIfAlive)));
+                        new CleanBrokerDataRequestHeader(
+                                clusterName, brokerName, ids, evenIfAlive)));
     }
 
     /** The effective settings of this one controller. */
     public SortedMap<String, String> config(String controller) {
-        return PropertiesText.read(calls.ask("the settings of controller '" + controller + "'", controller,
-                RemotingCommand.request(RequestCode.GET_CONTROLLER_CONFIG, CommandHeader.EMPTY)).body());
+        return PropertiesText.read(
+                calls.ask(
+                                "the settings of controller '" + controller + "'",
+                                controller,
+                                RemotingCommand.request(
+                                        RequestCode.GET_CONTROLLER_CONFIG, CommandHeader.EMPTY))
+                        .body());
     }
 
     /**
@@ -88,8 +99,14 @@ public final class Controllers {
      * @return a note for the operator; usually empty
      */
     public String updateConfig(String controller, Map<String, String> changes) {
-        return calls.ask("the change of settings of controller '" + controller + "'", controller,
-                RemotingCommand.request(RequestCode.UPDATE_CONTROLLER_CONFIG, CommandHeader.EMPTY, PropertiesText.write(changes))).remark();
+        return calls.ask(
+                        "the change of settings of controller '" + controller + "'",
+                        controller,
+                        RemotingCommand.request(
+                                RequestCode.UPDATE_CONTROLLER_CONFIG,
+                                CommandHeader.EMPTY,
+                                PropertiesText.write(changes)))
+                .remark();
     }
 
     /** The members of the group and its leader, as this controller knows them. */

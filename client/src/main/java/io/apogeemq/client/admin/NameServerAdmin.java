@@ -34,7 +34,9 @@ public final class NameServerAdmin {
 
     /** The effective settings. */
     public SortedMap<String, String> config(String address) {
-        return PropertiesText.read(ask("the settings", address, RequestCode.GET_NAMESRV_CONFIG, CommandHeader.EMPTY).body());
+        return PropertiesText.read(
+                ask("the settings", address, RequestCode.GET_NAMESRV_CONFIG, CommandHeader.EMPTY)
+                        .body());
     }
 
     /**
@@ -43,19 +45,32 @@ public final class NameServerAdmin {
      * @return a note for the operator; usually empty
      */
     public String updateConfig(String address, Map<String, String> changes) {
-        return calls.ask("the change of settings of NameServer '" + address + "'", address,
-                        RemotingCommand.request(RequestCode.UPDATE_NAMESRV_CONFIG, CommandHeader.EMPTY, PropertiesText.write(changes)))
+        return calls.ask(
+                        "the change of settings of NameServer '" + address + "'",
+                        address,
+                        RemotingCommand.request(
+                                RequestCode.UPDATE_NAMESRV_CONFIG,
+                                CommandHeader.EMPTY,
+                                PropertiesText.write(changes)))
                 .remark();
     }
 
     /** Sets an entry of the key-value store. */
     public void put(String address, String namespace, String key, String value) {
-        ask("the change of key '" + key + "'", address, RequestCode.PUT_KV_CONFIG, new PutKvConfigRequestHeader(namespace, key, value));
+        ask(
+                "the change of key '" + key + "'",
+                address,
+                RequestCode.PUT_KV_CONFIG,
+                new PutKvConfigRequestHeader(namespace, key, value));
     }
 
     /** Deletes an entry of the key-value store; succeeds if there is none. */
     public void delete(String address, String namespace, String key) {
-        ask("the deletion of key '" + key + "'", address, RequestCode.DELETE_KV_CONFIG, new DeleteKvConfigRequestHeader(namespace, key));
+        ask(
+                "the deletion of key '" + key + "'",
+                address,
+                RequestCode.DELETE_KV_CONFIG,
+                new DeleteKvConfigRequestHeader(namespace, key));
     }
 
     /**
@@ -64,8 +79,12 @@ public final class NameServerAdmin {
      * @return the number of its topics
      */
     public int wipeWritePermission(String address, String brokerName) {
-        Answer answer = ask("closing broker '" + brokerName + "' in the routes", address, RequestCode.WIPE_WRITE_PERM_OF_BROKER,
-                new WipeWritePermOfBrokerRequestHeader(brokerName));
+        Answer answer =
+                ask(
+                        "closing broker '" + brokerName + "' in the routes",
+                        address,
+                        RequestCode.WIPE_WRITE_PERM_OF_BROKER,
+                        new WipeWritePermOfBrokerRequestHeader(brokerName));
         return WipeWritePermOfBrokerResponseHeader.read(answer.fields()).wipeTopicCount();
     }
 
@@ -75,12 +94,19 @@ public final class NameServerAdmin {
      * @return the number of the broker's topics
      */
     public int addWritePermission(String address, String brokerName) {
-        Answer answer = ask("opening broker '" + brokerName + "' in the routes", address, RequestCode.ADD_WRITE_PERM_OF_BROKER,
-                new AddWritePermOfBrokerRequestHeader(brokerName));
+        Answer answer =
+                ask(
+                        "opening broker '" + brokerName + "' in the routes",
+                        address,
+                        RequestCode.ADD_WRITE_PERM_OF_BROKER,
+                        new AddWritePermOfBrokerRequestHeader(brokerName));
         return AddWritePermOfBrokerResponseHeader.read(answer.fields()).addTopicCount();
     }
 
     private Answer ask(String what, String address, int code, CommandHeader header) {
-        return calls.ask(what + " of NameServer '" + address + "'", address, RemotingCommand.request(code, header));
+        return calls.ask(
+                what + " of NameServer '" + address + "'",
+                address,
+                RemotingCommand.request(code, header));
     }
 }

@@ -42,12 +42,7 @@ public final class BrokerStatus {
         return command(
                 "getBrokerConfig",
                 "show the effective settings of brokers",
-                call ->
-                        run(
-                                call,
-                                Cluster::brokerConfig,
-                                SETTINGS_HEAD,
-                                SETTINGS_LINE));
+                call -> run(call, Cluster::brokerConfig, SETTINGS_HEAD, SETTINGS_LINE));
     }
 
     private static Command command(String name, String purpose, Consumer<Invocation> action) {
@@ -71,7 +66,8 @@ public final class BrokerStatus {
             String line) {
         Targets targets = Targets.of(call);
         Map<String, SortedMap<String, String>> byAddress = new TreeMap<>();
-        targets.each(address -> byAddress.put(address, question.apply(call.admin().cluster(), address)));
+        targets.each(
+                address -> byAddress.put(address, question.apply(call.admin().cluster(), address)));
         call.answer(
                 json -> {
                     json.beginObject().name("brokers").beginObject();

@@ -23,10 +23,17 @@ public final class CleanBrokerMetadata {
                                 OptionTexts.required(
                                         "a", "controllerAddress", "any controller, host:port"))
                         .addOption(
-                                OptionTexts.value("b", "brokerControllerIdsToClean", "their ids, separated by ';' (default: the whole broker group)"))
+                                OptionTexts.value(
+                                        "b",
+                                        "brokerControllerIdsToClean",
+                                        "their ids, separated by ';' (default: the whole broker group)"))
                         .addOption(OptionTexts.required("bn", "brokerName", "their broker name"))
                         .addOption(OptionTexts.value("c", "clusterName", "their cluster"))
-.addOption(OptionTexts.flag("l", "cleanLivingBroker", "also forget brokers that still run")),
+                        .addOption(
+                                OptionTexts.flag(
+                                        "l",
+                                        "cleanLivingBroker",
+                                        "also forget brokers that still run")),
                 List.of("-a localhost:9878 -b 2 -bn broker-a -c DefaultCluster"),
                 CleanBrokerMetadata::run);
     }
@@ -37,18 +44,25 @@ public final class CleanBrokerMetadata {
         if (call.arguments().has("brokerControllerIdsToClean") && !ids.matches("\\d+(;\\d+)*")) {
             throw new UsageProblem("-b '" + ids + "' must be ids separated by ';', e.g. '1;2'");
         }
-        call.admin().controllers()
+        call.admin()
+                .controllers()
                 .forgetBrokers(
                         call.arguments().require("controllerAddress"),
                         call.arguments().text("clusterName").orElse(""),
                         name,
-ids, call.arguments().has("cleanLivingBroker"));
+                        ids,
+                        call.arguments().has("cleanLivingBroker"));
         call.answer(
                 json ->
                         json.beginObject()
                                 .member("brokerName", name)
                                 .member("removed", ids)
                                 .endObject(),
-                out -> out.println("removed " + (ids.isEmpty() ? "all brokers" : ids) + " from " + name));
+                out ->
+                        out.println(
+                                "removed "
+                                        + (ids.isEmpty() ? "all brokers" : ids)
+                                        + " from "
+                                        + name));
     }
 }

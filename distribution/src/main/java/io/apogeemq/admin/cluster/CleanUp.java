@@ -39,7 +39,10 @@ public final class CleanUp {
 
     /** The command for queues whose topic no longer exists. */
     public static Command ofUnusedTopics() {
-        return command("cleanUnusedTopic", "delete queues whose topic no longer exists", Cluster::cleanUnusedTopics);
+        return command(
+                "cleanUnusedTopic",
+                "delete queues whose topic no longer exists",
+                Cluster::cleanUnusedTopics);
     }
 
     private static Command command(

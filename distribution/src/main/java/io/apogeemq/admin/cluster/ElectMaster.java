@@ -35,7 +35,8 @@ public final class ElectMaster {
         String name = call.arguments().require("brokerName");
         long id = call.arguments().longOr("brokerId", 0, 1, Long.MAX_VALUE);
         MasterHeader master =
-                call.admin().controllers()
+                call.admin()
+                        .controllers()
                         .electMaster(
                                 call.arguments().require("controllerAddress"), cluster, name, id);
         call.answer(

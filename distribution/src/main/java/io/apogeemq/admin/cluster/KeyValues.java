@@ -13,18 +13,28 @@ public final class KeyValues {
     private KeyValues() {}
 
     public static Command update() {
-        return new Command(Subject.NAME_SERVERS, "updateKvConfig", "set an entry of the NameServers' key-value store",
+        return new Command(
+                Subject.NAME_SERVERS,
+                "updateKvConfig",
+                "set an entry of the NameServers' key-value store",
                 options().addOption(OptionTexts.required("v", "value", "its value")),
-                List.of("-s ORDER_TOPIC_CONFIG -k orders -v broker-a:8"), KeyValues::runUpdate);
+                List.of("-s ORDER_TOPIC_CONFIG -k orders -v broker-a:8"),
+                KeyValues::runUpdate);
     }
 
     public static Command delete() {
-        return new Command(Subject.NAME_SERVERS, "deleteKvConfig", "delete an entry of the NameServers' key-value store",
-                options(), List.of("-s ORDER_TOPIC_CONFIG -k orders"), KeyValues::runDelete);
+        return new Command(
+                Subject.NAME_SERVERS,
+                "deleteKvConfig",
+                "delete an entry of the NameServers' key-value store",
+                options(),
+                List.of("-s ORDER_TOPIC_CONFIG -k orders"),
+                KeyValues::runDelete);
     }
 
     private static Options options() {
-        return new Options().addOption(OptionTexts.required("s", "namespace", "its namespace"))
+        return new Options()
+                .addOption(OptionTexts.required("s", "namespace", "its namespace"))
                 .addOption(OptionTexts.required("k", "key", "its key"));
     }
 
@@ -34,7 +44,12 @@ public final class KeyValues {
         String value = call.arguments().require("value");
         Targets servers = Targets.ofNameServers(call);
         servers.each(address -> call.admin().nameServers().put(address, namespace, key, value));
-        servers.finish(call, json -> json.member("key", key).member("namespace", namespace).member("value", value));
+        servers.finish(
+                call,
+                json ->
+                        json.member("key", key)
+                                .member("namespace", namespace)
+                                .member("value", value));
         call.line("create or update kv config to namespace success.");
     }
 

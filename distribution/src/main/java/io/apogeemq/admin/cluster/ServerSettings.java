@@ -25,31 +25,70 @@ public final class ServerSettings {
     private ServerSettings() {}
 
     public static Command ofNameServers() {
-        return new Command(Subject.NAME_SERVERS, "getNamesrvConfig", "show the effective settings of the NameServers",
-                new Options(), List.of(""),
-                call -> show(call, Targets.ofNameServers(call), "nameServers", call.admin().nameServers()::config));
+        return new Command(
+                Subject.NAME_SERVERS,
+                "getNamesrvConfig",
+                "show the effective settings of the NameServers",
+                new Options(),
+                List.of(""),
+                call ->
+                        show(
+                                call,
+                                Targets.ofNameServers(call),
+                                "nameServers",
+                                call.admin().nameServers()::config));
     }
 
     public static Command ofControllers() {
-        return new Command(Subject.NAME_SERVERS, "getControllerConfig", "show the effective settings of controllers",
-                controllers(), List.of(CONTROLLERS),
-                call -> show(call, Targets.ofControllers(call), "controllers", call.admin().controllers()::config));
+        return new Command(
+                Subject.NAME_SERVERS,
+                "getControllerConfig",
+                "show the effective settings of controllers",
+                controllers(),
+                List.of(CONTROLLERS),
+                call ->
+                        show(
+                                call,
+                                Targets.ofControllers(call),
+                                "controllers",
+                                call.admin().controllers()::config));
     }
 
     public static Command updateNameServers() {
-        return new Command(Subject.NAME_SERVERS, "updateNamesrvConfig", "change a setting of the running NameServers",
-                withChange(new Options()), List.of("-k orderMessageEnable -v true"),
-                call -> update(call, Targets.ofNameServers(call), "name server", call.admin().nameServers()::updateConfig));
+        return new Command(
+                Subject.NAME_SERVERS,
+                "updateNamesrvConfig",
+                "change a setting of the running NameServers",
+                withChange(new Options()),
+                List.of("-k orderMessageEnable -v true"),
+                call ->
+                        update(
+                                call,
+                                Targets.ofNameServers(call),
+                                "name server",
+                                call.admin().nameServers()::updateConfig));
     }
 
     public static Command updateControllers() {
-        return new Command(Subject.NAME_SERVERS, "updateControllerConfig", "change a setting of running controllers",
-                withChange(controllers()), List.of(CONTROLLERS + " -k enableElectUncleanMaster -v false"),
-                call -> update(call, Targets.ofControllers(call), "controller", call.admin().controllers()::updateConfig));
+        return new Command(
+                Subject.NAME_SERVERS,
+                "updateControllerConfig",
+                "change a setting of running controllers",
+                withChange(controllers()),
+                List.of(CONTROLLERS + " -k enableElectUncleanMaster -v false"),
+                call ->
+                        update(
+                                call,
+                                Targets.ofControllers(call),
+                                "controller",
+                                call.admin().controllers()::updateConfig));
     }
 
     private static Options controllers() {
-        return new Options().addOption(OptionTexts.required("a", "controllerAddress", "the controllers, host:port;host:port"));
+        return new Options()
+                .addOption(
+                        OptionTexts.required(
+                                "a", "controllerAddress", "the controllers, host:port;host:port"));
     }
 
     private static Options withChange(Options options) {
@@ -57,7 +96,11 @@ public final class ServerSettings {
                 .addOption(OptionTexts.required("v", "value", "new value"));
     }
 
-    private static void show(Invocation call, Targets servers, String member, Function<String, SortedMap<String, String>> settings) {
+    private static void show(
+            Invocation call,
+            Targets servers,
+            String member,
+            Function<String, SortedMap<String, String>> settings) {
         Map<String, SortedMap<String, String>> byAddress = new TreeMap<>();
         servers.each(address -> byAddress.put(address, settings.apply(address)));
         call.answer(
@@ -66,11 +109,18 @@ public final class ServerSettings {
                     byAddress.forEach(json::texts);
                     json.endObject().endObject();
                 },
-                out -> byAddress.forEach((address, values) -> BrokerStatus.printSettings(out, address, values)));
+                out ->
+                        byAddress.forEach(
+                                (address, values) ->
+                                        BrokerStatus.printSettings(out, address, values)));
         servers.requireAll();
     }
 
-    private static void update(Invocation call, Targets servers, String kind, BiFunction<String, Map<String, String>, String> change) {
+    private static void update(
+            Invocation call,
+            Targets servers,
+            String kind,
+            BiFunction<String, Map<String, String>, String> change) {
         String key = call.arguments().require("key");
         String value = call.arguments().text("value").orElse("");
         servers.each(

@@ -68,7 +68,8 @@ public final class StoreVerify {
             return call.admin().cluster().storeVerifyStatus(address);
         }
         long run =
-                call.admin().cluster()
+                call.admin()
+                        .cluster()
                         .startStoreVerify(address, ReadRate.bytesPerSecond(call.arguments()))
                         .run();
         return call.await(

@@ -38,7 +38,8 @@ public final class UpdateBrokerConfig {
                         : Targets.of(call);
         targets.each(
                 address -> {
-                    String remark = call.admin().cluster().updateBrokerConfig(address, Map.of(key, value));
+                    String remark =
+                            call.admin().cluster().updateBrokerConfig(address, Map.of(key, value));
                     if (!remark.isEmpty()) {
                         call.warn(address + ": " + remark);
                     }

@@ -23,11 +23,17 @@ public final class WritePermission {
     private WritePermission() {}
 
     public static Command wipe() {
-        return command("wipe", "take a broker out of the routes of producers", NameServerAdmin::wipeWritePermission);
+        return command(
+                "wipe",
+                "take a broker out of the routes of producers",
+                NameServerAdmin::wipeWritePermission);
     }
 
     public static Command add() {
-        return command("add", "put a broker back into the routes of producers", NameServerAdmin::addWritePermission);
+        return command(
+                "add",
+                "put a broker back into the routes of producers",
+                NameServerAdmin::addWritePermission);
     }
 
     private interface Change {
@@ -36,32 +42,55 @@ public final class WritePermission {
     }
 
     private static Command command(String verb, String purpose, Change change) {
-        return new Command(Subject.NAME_SERVERS, verb + "WritePerm", purpose,
-                new Options().addOption(OptionTexts.required("b", "brokerName", "name of the broker")),
-                List.of("-b broker-a"), call -> run(call, verb, change));
+        return new Command(
+                Subject.NAME_SERVERS,
+                verb + "WritePerm",
+                purpose,
+                new Options()
+                        .addOption(OptionTexts.required("b", "brokerName", "name of the broker")),
+                List.of("-b broker-a"),
+                call -> run(call, verb, change));
     }
 
     private static void run(Invocation call, String verb, Change change) {
         String broker = call.arguments().require("brokerName");
         Targets servers = Targets.ofNameServers(call);
         Map<String, Integer> topics = new LinkedHashMap<>();
-        servers.each(address -> topics.put(address, change.apply(call.admin().nameServers(), address, broker)));
+        servers.each(
+                address ->
+                        topics.put(
+                                address,
+                                change.apply(call.admin().nameServers(), address, broker)));
         if (Set.copyOf(topics.values()).equals(Set.of(0))) {
             requireRegistered(call, broker);
         }
-        topics.forEach((address, count) ->
-                call.line(verb + " write perm of broker[" + broker + "] in name server[" + address + "] OK, " + count));
-        servers.finish(call, json -> {
-            json.member("brokerName", broker).name("topics").beginObject();
-            topics.forEach((address, count) -> json.member(address, count.longValue()));
-            json.endObject();
-        });
+        topics.forEach(
+                (address, count) ->
+                        call.line(
+                                verb
+                                        + " write perm of broker["
+                                        + broker
+                                        + "] in name server["
+                                        + address
+                                        + "] OK, "
+                                        + count));
+        servers.finish(
+                call,
+                json -> {
+                    json.member("brokerName", broker).name("topics").beginObject();
+                    topics.forEach((address, count) -> json.member(address, count.longValue()));
+                    json.endObject();
+                });
     }
 
     /** NameServers accept any name, so a mistyped one would look like a success. */
     private static void requireRegistered(Invocation call, String broker) {
-        if (call.admin().cluster().brokers().stream().noneMatch(it -> it.brokerName().equals(broker))) {
-            throw new CommandFailed("no broker is registered with the name '" + broker + "'; 'mqadmin clusterList' lists the names");
+        if (call.admin().cluster().brokers().stream()
+                .noneMatch(it -> it.brokerName().equals(broker))) {
+            throw new CommandFailed(
+                    "no broker is registered with the name '"
+                            + broker
+                            + "'; 'mqadmin clusterList' lists the names");
         }
     }
 }

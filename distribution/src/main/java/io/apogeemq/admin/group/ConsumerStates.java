@@ -41,18 +41,39 @@ public final class ConsumerStates {
     private ConsumerStates() {}
 
     public static Command command() {
-        return new Command(Subject.GROUPS, "consumerStatus", "ask the members of a group for their queues, rates and threads",
-                new Options().addOption(OptionTexts.required("g", "consumerGroup", "name of the group"))
-                        .addOption(OptionTexts.value("i", "clientId", "print the state of this member; no files"))
-                        .addOption(OptionTexts.value("b", "brokerAddr", "ask through this broker, host:port"))
-                        .addOption(OptionTexts.flag("s", "jstack", "include the stacks of their threads"))
-                        .addOption(OptionTexts.value("f", "filePath", "folder for a file per member (default: named by the time, in the working directory)")),
-                List.of("-g billing", "-g billing -i 192.0.2.7@4711#1 -s"), ConsumerStates::run);
+        return new Command(
+                Subject.GROUPS,
+                "consumerStatus",
+                "ask the members of a group for their queues, rates and threads",
+                new Options()
+                        .addOption(OptionTexts.required("g", "consumerGroup", "name of the group"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "i",
+                                        "clientId",
+                                        "print the state of this member; no files"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "b", "brokerAddr", "ask through this broker, host:port"))
+                        .addOption(
+                                OptionTexts.flag(
+                                        "s", "jstack", "include the stacks of their threads"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "f",
+                                        "filePath",
+                                        "folder for a file per member (default: named by the time, in the working directory)")),
+                List.of("-g billing", "-g billing -i 192.0.2.7@4711#1 -s"),
+                ConsumerStates::run);
     }
 
     private static void run(Invocation call) {
         String group = call.arguments().require("consumerGroup");
-        List<String> brokers = call.arguments().text("brokerAddr").map(List::of).orElseGet(() -> call.admin().groups().brokerAddresses(group));
+        List<String> brokers =
+                call.arguments()
+                        .text("brokerAddr")
+                        .map(List::of)
+                        .orElseGet(() -> call.admin().groups().brokerAddresses(group));
         Optional<String> wanted = call.arguments().text("clientId");
         SortedMap<String, MemberState> states = new TreeMap<>();
         Map<String, String> failures = new TreeMap<>(); // reason by client id or broker
@@ -60,10 +81,15 @@ public final class ConsumerStates {
         for (String broker : brokers) {
             try {
                 Optional<ConsumerConnection> members = call.admin().groups().members(broker, group);
-                isBroadcasting |= members.filter(it -> it.messageModel() == MessageModel.BROADCASTING).isPresent();
-                for (ClientConnection client : members.map(ConsumerConnection::connectionSet).orElse(List.of())) {
+                isBroadcasting |=
+                        members.filter(it -> it.messageModel() == MessageModel.BROADCASTING)
+                                .isPresent();
+                for (ClientConnection client :
+                        members.map(ConsumerConnection::connectionSet).orElse(List.of())) {
                     String id = client.clientId();
-                    if (wanted.orElse(id).equals(id) && !states.containsKey(id) && !failures.containsKey(id)) {
+                    if (wanted.orElse(id).equals(id)
+                            && !states.containsKey(id)
+                            && !failures.containsKey(id)) {
                         ask(call, broker, client, states, failures);
                     }
                 }
@@ -78,28 +104,54 @@ public final class ConsumerStates {
             throw new CommandFailed(String.join("; ", failures.values()));
         }
         if (states.isEmpty()) {
-            throw new CommandFailed(wanted.map(id -> "client '" + id + "'").orElse("no member") + " of group '" + group + "' is "
-                    + (wanted.isPresent() ? "not " : "") + "online; see 'mqadmin consumerConnection'");
+            throw new CommandFailed(
+                    wanted.map(id -> "client '" + id + "'").orElse("no member")
+                            + " of group '"
+                            + group
+                            + "' is "
+                            + (wanted.isPresent() ? "not " : "")
+                            + "online; see 'mqadmin consumerConnection'");
         }
     }
 
-    private static void ask(Invocation call, String broker, ClientConnection client, Map<String, MemberState> states, Map<String, String> failures) {
+    private static void ask(
+            Invocation call,
+            String broker,
+            ClientConnection client,
+            Map<String, MemberState> states,
+            Map<String, String> failures) {
         String group = call.arguments().require("consumerGroup");
         try {
-            ConsumerRunningInfo info = call.admin().cluster().consumerState(broker, group, client.clientId(), call.arguments().has("jstack"));
+            ConsumerRunningInfo info =
+                    call.admin()
+                            .cluster()
+                            .consumerState(
+                                    broker,
+                                    group,
+                                    client.clientId(),
+                                    call.arguments().has("jstack"));
             states.put(client.clientId(), new MemberState(client, info));
         } catch (MqException e) {
             failures.put(client.clientId(), e.getMessage());
         }
     }
 
-    private static void report(Invocation call, List<MemberState> members, boolean isBroadcasting, Map<String, String> failures) {
+    private static void report(
+            Invocation call,
+            List<MemberState> members,
+            boolean isBroadcasting,
+            Map<String, String> failures) {
         boolean isAlike = members.stream().map(MemberState::subscriptions).distinct().count() == 1;
         List<MessageQueue> held = members.stream().flatMap(it -> it.heldQueues().stream()).toList();
         boolean isShared = !isBroadcasting && Set.copyOf(held).size() < held.size();
         call.answer(
-                json -> json.beginObject().texts("failed", failures).objects("members", members)
-                        .member("queuesHeldTwice", isShared).member("sameSubscription", isAlike).endObject(),
+                json ->
+                        json.beginObject()
+                                .texts("failed", failures)
+                                .objects("members", members)
+                                .member("queuesHeldTwice", isShared)
+                                .member("sameSubscription", isAlike)
+                                .endObject(),
                 out -> {
                     if (call.arguments().has("clientId")) {
                         members.get(0).print(out);
@@ -107,24 +159,44 @@ public final class ConsumerStates {
                     }
                     writeFiles(call, members).print(out);
                     out.println();
-                    out.println(isAlike ? "Same subscription in the same group of consumer" : "WARN: Different subscription in the same group of consumer");
+                    out.println(
+                            isAlike
+                                    ? "Same subscription in the same group of consumer"
+                                    : "WARN: Different subscription in the same group of consumer");
                     out.println(isShared ? "Rebalance Failed" : "Rebalance OK");
                 });
     }
 
     private static TextTable writeFiles(Invocation call, List<MemberState> members) {
-        Path folder = Path.of(call.arguments().text("filePath").orElse(Long.toString(System.currentTimeMillis())));
-        TextTable table = new TextTable().column("#Index", 10).column("#ClientId", 40).column("#Version", 20).column("#ConsumerRunningInfoFile", 20);
+        Path folder =
+                Path.of(
+                        call.arguments()
+                                .text("filePath")
+                                .orElse(Long.toString(System.currentTimeMillis())));
+        TextTable table =
+                new TextTable()
+                        .column("#Index", 10)
+                        .column("#ClientId", 40)
+                        .column("#Version", 20)
+                        .column("#ConsumerRunningInfoFile", 20);
         for (int i = 0; i < members.size(); i++) {
             ClientConnection client = members.get(i).client();
             Path file = folder.resolve(fileName(i + 1, client.clientId()));
             try {
                 Files.createDirectories(folder);
                 var text = new ByteArrayOutputStream();
-                members.get(i).print(new EscapingOutput(new PrintStream(text, true, StandardCharsets.UTF_8)));
+                members.get(i)
+                        .print(
+                                new EscapingOutput(
+                                        new PrintStream(text, true, StandardCharsets.UTF_8)));
                 Files.write(file, text.toByteArray());
             } catch (IOException e) {
-                throw new CommandFailed("can't write '" + file + "': " + e + "; choose a folder with -f, or use --output json");
+                throw new CommandFailed(
+                        "can't write '"
+                                + file
+                                + "': "
+                                + e
+                                + "; choose a folder with -f, or use --output json");
             }
             table.row(i + 1, client.clientId(), VersionText.of(client.version()), file);
         }
@@ -133,6 +205,8 @@ public final class ConsumerStates {
 
     /** Clients choose their ids, so an id is a file name only if it is harmless. */
     private static String fileName(int index, String clientId) {
-        return clientId.length() <= MAX_FILE_NAME && clientId.matches("\\w[\\w.#-]*@[\\w.@#-]+") ? clientId : "member-" + index;
+        return clientId.length() <= MAX_FILE_NAME && clientId.matches("\\w[\\w.#-]*@[\\w.@#-]+")
+                ? clientId
+                : "member-" + index;
     }
 }

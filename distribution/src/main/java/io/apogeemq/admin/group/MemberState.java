@@ -28,15 +28,22 @@ record MemberState(ClientConnection client, ConsumerRunningInfo info) implements
 
     /** The queues that it consumes. */
     List<MessageQueue> heldQueues() {
-        return info.mqTable().entrySet().stream().filter(it -> !it.getValue().dropped()).map(Map.Entry::getKey).toList();
+        return info.mqTable().entrySet().stream()
+                .filter(it -> !it.getValue().dropped())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** The section titles are those of RocketMQ's tool. */
     void print(PrintStream out) {
         out.println("#Consumer Properties#");
-        new TreeMap<>(info.properties()).forEach((key, value) -> out.printf("%-40s: %s%n", key, value));
+        new TreeMap<>(info.properties())
+                .forEach((key, value) -> out.printf("%-40s: %s%n", key, value));
         section(out, "#Consumer Subscription#");
-        subscriptions().forEach((topic, expression) -> out.printf("Topic: %-40s SubExpression: %s%n", topic, expression));
+        subscriptions()
+                .forEach(
+                        (topic, expression) ->
+                                out.printf("Topic: %-40s SubExpression: %s%n", topic, expression));
         section(out, "#Consumer Offset#");
         queues().print(out);
         section(out, "#Consumer RT&TPS#");
@@ -53,22 +60,54 @@ record MemberState(ClientConnection client, ConsumerRunningInfo info) implements
     }
 
     private TextTable queues() {
-        TextTable table = new TextTable().column("#Topic", 32).column("#Broker Name", 32).column("#QID", 4)
-                .column("#Consumer Offset", 20).column("#Cached", 8).column("#Locked", 8).column("#Dropped", 8)
-                .column("#Last Pull", 19).column("#Last Consume", 19);
-        info.mqTable().forEach((queue, state) ->
-                table.row(queue.topic(), queue.brokerName(), queue.queueId(), state.commitOffset(), state.cachedMsgCount(),
-                        state.locked(), state.dropped(), time(state.lastPullTimestamp()), time(state.lastConsumeTimestamp())));
+        TextTable table =
+                new TextTable()
+                        .column("#Topic", 32)
+                        .column("#Broker Name", 32)
+                        .column("#QID", 4)
+                        .column("#Consumer Offset", 20)
+                        .column("#Cached", 8)
+                        .column("#Locked", 8)
+                        .column("#Dropped", 8)
+                        .column("#Last Pull", 19)
+                        .column("#Last Consume", 19);
+        info.mqTable()
+                .forEach(
+                        (queue, state) ->
+                                table.row(
+                                        queue.topic(),
+                                        queue.brokerName(),
+                                        queue.queueId(),
+                                        state.commitOffset(),
+                                        state.cachedMsgCount(),
+                                        state.locked(),
+                                        state.dropped(),
+                                        time(state.lastPullTimestamp()),
+                                        time(state.lastConsumeTimestamp())));
         return table;
     }
 
     private TextTable rates() {
-        TextTable table = new TextTable().column("#Topic", 32).column("#Pull RT", 14).column("#Pull TPS", 14)
-                .column("#Consume RT", 14).column("#ConsumeOK TPS", 14).column("#ConsumeFailed TPS", 18)
-                .column("#ConsumeFailedMsgsInHour", 25);
-        new TreeMap<>(info.statusTable()).forEach((topic, it) ->
-                table.row(topic, decimal(it.pullMillis()), decimal(it.pullTps()), decimal(it.consumeMillis()),
-                        decimal(it.consumeOkTps()), decimal(it.consumeFailedTps()), it.consumeFailedMsgs()));
+        TextTable table =
+                new TextTable()
+                        .column("#Topic", 32)
+                        .column("#Pull RT", 14)
+                        .column("#Pull TPS", 14)
+                        .column("#Consume RT", 14)
+                        .column("#ConsumeOK TPS", 14)
+                        .column("#ConsumeFailed TPS", 18)
+                        .column("#ConsumeFailedMsgsInHour", 25);
+        new TreeMap<>(info.statusTable())
+                .forEach(
+                        (topic, it) ->
+                                table.row(
+                                        topic,
+                                        decimal(it.pullMillis()),
+                                        decimal(it.pullTps()),
+                                        decimal(it.consumeMillis()),
+                                        decimal(it.consumeOkTps()),
+                                        decimal(it.consumeFailedTps()),
+                                        it.consumeFailedMsgs()));
         return table;
     }
 
@@ -83,11 +122,23 @@ record MemberState(ClientConnection client, ConsumerRunningInfo info) implements
     /** Queues are a list, because the objects that are keys on the wire aren't legal JSON. */
     @Override
     public void write(JsonOut out) {
-        out.beginObject().member("clientId", client.clientId()).memberUnlessEmpty("jstack", info.jstack())
-                .texts("properties", info.properties()).name("queues").beginArray();
-        info.mqTable().forEach((queue, state) ->
-                out.beginObject().member("queue", MessageQueueJson.body(queue)).member("state", state).endObject());
-        out.endArray().objectsByName("rates", info.statusTable()).texts("subscriptions", subscriptions())
-                .member("version", VersionText.of(client.version())).endObject();
+        out.beginObject()
+                .member("clientId", client.clientId())
+                .memberUnlessEmpty("jstack", info.jstack())
+                .texts("properties", info.properties())
+                .name("queues")
+                .beginArray();
+        info.mqTable()
+                .forEach(
+                        (queue, state) ->
+                                out.beginObject()
+                                        .member("queue", MessageQueueJson.body(queue))
+                                        .member("state", state)
+                                        .endObject());
+        out.endArray()
+                .objectsByName("rates", info.statusTable())
+                .texts("subscriptions", subscriptions())
+                .member("version", VersionText.of(client.version()))
+                .endObject();
     }
 }

@@ -15,25 +15,40 @@ public final class ProducersOfBroker {
     private ProducersOfBroker() {}
 
     public static Command command() {
-        return new Command(Subject.GROUPS, "producer", "list all producers that are connected to a broker",
-                new Options().addOption(OptionTexts.required("b", "broker", "the broker, host:port")),
-                List.of("-b 192.0.2.1:10911"), ProducersOfBroker::run);
+        return new Command(
+                Subject.GROUPS,
+                "producer",
+                "list all producers that are connected to a broker",
+                new Options()
+                        .addOption(OptionTexts.required("b", "broker", "the broker, host:port")),
+                List.of("-b 192.0.2.1:10911"),
+                ProducersOfBroker::run);
     }
 
     private static void run(Invocation call) {
-        SortedMap<String, List<ConnectedProducer>> groups = call.admin().cluster().producers(call.arguments().require("broker"));
+        SortedMap<String, List<ConnectedProducer>> groups =
+                call.admin().cluster().producers(call.arguments().require("broker"));
         call.answer(
                 json -> {
                     json.beginObject().name("groups").beginObject();
                     groups.forEach(json::objects);
                     json.endObject().endObject();
                 },
-                out -> groups.forEach((group, producers) -> producers.forEach(it -> out.println(line(group, it)))));
+                out ->
+                        groups.forEach(
+                                (group, producers) ->
+                                        producers.forEach(it -> out.println(line(group, it)))));
     }
 
     private static String line(String group, ConnectedProducer producer) {
-        return String.format(Locale.ROOT,
+        return String.format(
+                Locale.ROOT,
                 "producer group (%s) instance : clientId=%s,remoteIP=%s, language=%s, version=%d, lastUpdateTimestamp=%d",
-                group, producer.clientId(), producer.remoteAddress(), producer.language(), producer.version(), producer.lastUpdateTimestamp());
+                group,
+                producer.clientId(),
+                producer.remoteAddress(),
+                producer.language(),
+                producer.version(),
+                producer.lastUpdateTimestamp());
     }
 }

@@ -18,7 +18,8 @@ record BodyCharset(Charset charset) {
 
     /** The option; RocketMQ's commands have different names for it. */
     static Option option(String letter, String name) {
-        return OptionTexts.value(letter, name, "character set of bodies, such as GBK (default: UTF-8)");
+        return OptionTexts.value(
+                letter, name, "character set of bodies, such as GBK (default: UTF-8)");
     }
 
     static BodyCharset of(Arguments arguments, String option) {
@@ -26,7 +27,8 @@ record BodyCharset(Charset charset) {
         try {
             return new BodyCharset(Charset.forName(name));
         } catch (IllegalArgumentException e) {
-            throw new UsageProblem("--" + option + " '" + name + "' is not a character set, such as UTF-8 or GBK");
+            throw new UsageProblem(
+                    "--" + option + " '" + name + "' is not a character set, such as UTF-8 or GBK");
         }
     }
 
@@ -36,7 +38,9 @@ record BodyCharset(Charset charset) {
             return message;
         }
         try {
-            byte[] plain = BodyCodec.plainBody(message.sysFlag(), message.body(), BodyCodec.DEFAULT_MAX_BYTES);
+            byte[] plain =
+                    BodyCodec.plainBody(
+                            message.sysFlag(), message.body(), BodyCodec.DEFAULT_MAX_BYTES);
             String text = charset.newDecoder().decode(ByteBuffer.wrap(plain)).toString();
             return message.withPlainBody(text.getBytes(StandardCharsets.UTF_8));
         } catch (CharacterCodingException | MqException e) {

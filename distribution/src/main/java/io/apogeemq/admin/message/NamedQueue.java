@@ -11,10 +11,20 @@ final class NamedQueue {
 
     /** @throws CommandFailed if the topic has no such readable queue */
     static MessageQueue of(Arguments arguments, TopicReader reader) {
-        var queue = new MessageQueue(arguments.require("topic"), arguments.require("brokerName"), arguments.intOr("queueId", 0, 0, Integer.MAX_VALUE));
+        var queue =
+                new MessageQueue(
+                        arguments.require("topic"),
+                        arguments.require("brokerName"),
+                        arguments.intOr("queueId", 0, 0, Integer.MAX_VALUE));
         if (!reader.queues().contains(queue)) {
-            throw new CommandFailed("topic '" + queue.topic() + "' has no queue " + queue.queueId() + " to read on broker '"
-                    + queue.brokerName() + "'; 'mqadmin topicRoute' lists its queues");
+            throw new CommandFailed(
+                    "topic '"
+                            + queue.topic()
+                            + "' has no queue "
+                            + queue.queueId()
+                            + " to read on broker '"
+                            + queue.brokerName()
+                            + "'; 'mqadmin topicRoute' lists its queues");
         }
         return queue;
     }

@@ -47,43 +47,76 @@ public final class PrintMessages {
     }
 
     public static Command ofTopic() {
-        return new Command(Subject.MESSAGES, "printMsg", "print all messages of a topic",
-                options(true), List.of("-t orders", "-t orders -s 'created || paid' -b 2026-01-31#08:00:00:000"),
+        return new Command(
+                Subject.MESSAGES,
+                "printMsg",
+                "print all messages of a topic",
+                options(true),
+                List.of("-t orders", "-t orders -s 'created || paid' -b 2026-01-31#08:00:00:000"),
                 call -> new PrintMessages(call, true).printTopic());
     }
 
     public static Command ofQueue() {
-        return new Command(Subject.MESSAGES, "printMsgByQueue", "print the messages of one queue, or count them by tag",
+        return new Command(
+                Subject.MESSAGES,
+                "printMsgByQueue",
+                "print the messages of one queue, or count them by tag",
                 options(false)
                         .addOption(OptionTexts.required("a", "brokerName", "name of the broker"))
                         .addOption(OptionTexts.required("i", "queueId", "the queue"))
                         .addOption(OptionTexts.value("p", "print", "true: print the messages"))
-                        .addOption(OptionTexts.value("f", "calculate", "true: count the messages of each tag")),
-                List.of("-t orders -a broker-a -i 0 -p true -d true", "-t orders -a broker-a -i 0 -f true"),
+                        .addOption(
+                                OptionTexts.value(
+                                        "f", "calculate", "true: count the messages of each tag")),
+                List.of(
+                        "-t orders -a broker-a -i 0 -p true -d true",
+                        "-t orders -a broker-a -i 0 -f true"),
                 call -> new PrintMessages(call, false).printQueue());
     }
 
     private static Options options(boolean printsBodies) {
-        return new Options().addOption(OptionTexts.required("t", "topic", "topic to read"))
+        return new Options()
+                .addOption(OptionTexts.required("t", "topic", "topic to read"))
                 .addOption(BodyCharset.option("c", "charsetName"))
                 .addOption(OptionTexts.value("s", "subExpression", "only these tags: 'A || B'"))
                 .addOption(TimeOptions.since("b", "beginTimestamp"))
-                .addOption(OptionTexts.value("e", "endTimestamp", "stored before: ms, now or yyyy-MM-dd#HH:mm:ss:SSS"))
-                .addOption(OptionTexts.value("d", "printBody", "whether text output has the bodies (default: " + printsBodies + ")"));
+                .addOption(
+                        OptionTexts.value(
+                                "e",
+                                "endTimestamp",
+                                "stored before: ms, now or yyyy-MM-dd#HH:mm:ss:SSS"))
+                .addOption(
+                        OptionTexts.value(
+                                "d",
+                                "printBody",
+                                "whether text output has the bodies (default: "
+                                        + printsBodies
+                                        + ")"));
     }
 
     private void printTopic() {
         String topic = call.arguments().require("topic");
         TopicReader reader = call.admin().reader(topic);
         if (reader.queues().isEmpty()) {
-            throw new CommandFailed("topic '" + topic + "' has no queue to read; see 'mqadmin topicRoute'");
+            throw new CommandFailed(
+                    "topic '" + topic + "' has no queue to read; see 'mqadmin topicRoute'");
         }
         json("{\"messages\":[");
         for (MessageQueue queue : reader.queues()) {
             long begin = begin(reader, queue);
             long end = end(reader, queue);
-            call.line("minOffset=" + begin + ", maxOffset=" + end + ", MessageQueue [topic=" + topic + ", brokerName="
-                    + queue.brokerName() + ", queueId=" + queue.queueId() + "]");
+            call.line(
+                    "minOffset="
+                            + begin
+                            + ", maxOffset="
+                            + end
+                            + ", MessageQueue [topic="
+                            + topic
+                            + ", brokerName="
+                            + queue.brokerName()
+                            + ", queueId="
+                            + queue.queueId()
+                            + "]");
             read(reader, queue, begin, end, message -> print(queue, message));
             call.line(RULE);
         }
@@ -96,12 +129,17 @@ public final class PrintMessages {
         TopicReader reader = call.admin().reader(call.arguments().require("topic"));
         MessageQueue queue = NamedQueue.of(call.arguments(), reader);
         if (!prints && !counts) {
-            call.warn("nothing to show: add -p true to print the messages, or -f true to count them");
+            call.warn(
+                    "nothing to show: add -p true to print the messages, or -f true to count them");
         }
         Map<String, Long> byTag = new TreeMap<>();
         json("{\"messages\":[");
         if (prints || counts) {
-            read(reader, queue, begin(reader, queue), end(reader, queue),
+            read(
+                    reader,
+                    queue,
+                    begin(reader, queue),
+                    end(reader, queue),
                     message -> {
                         if (prints) {
                             print(queue, message);
@@ -111,26 +149,49 @@ public final class PrintMessages {
                         }
                     });
         }
-        endJson("],\"tags\":" + WireJson.text(out -> {
-            out.beginObject();
-            byTag.forEach(out::member);
-            out.endObject();
-        }) + "}");
+        endJson(
+                "],\"tags\":"
+                        + WireJson.text(
+                                out -> {
+                                    out.beginObject();
+                                    byTag.forEach(out::member);
+                                    out.endObject();
+                                })
+                        + "}");
         byTag.entrySet().stream()
                 .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
-                .forEach(it -> call.line(String.format(Locale.ROOT, "Tag: %-30s Count: %d", it.getKey(), it.getValue())));
+                .forEach(
+                        it ->
+                                call.line(
+                                        String.format(
+                                                Locale.ROOT,
+                                                "Tag: %-30s Count: %d",
+                                                it.getKey(),
+                                                it.getValue())));
     }
 
     private long begin(TopicReader reader, MessageQueue queue) {
-        return beginMillis.isPresent() ? reader.offsetAt(queue, beginMillis.getAsLong()) : reader.minOffset(queue);
+        return beginMillis.isPresent()
+                ? reader.offsetAt(queue, beginMillis.getAsLong())
+                : reader.minOffset(queue);
     }
 
     private long end(TopicReader reader, MessageQueue queue) {
-        return endMillis.isPresent() ? reader.offsetAt(queue, endMillis.getAsLong()) : reader.maxOffset(queue);
+        return endMillis.isPresent()
+                ? reader.offsetAt(queue, endMillis.getAsLong())
+                : reader.maxOffset(queue);
     }
 
-    private void read(TopicReader reader, MessageQueue queue, long begin, long end, Consumer<MessageExt> use) {
-        reader.read(queue, begin, end,
+    private void read(
+            TopicReader reader,
+            MessageQueue queue,
+            long begin,
+            long end,
+            Consumer<MessageExt> use) {
+        reader.read(
+                queue,
+                begin,
+                end,
                 message -> {
                     if (tags.matchesTag(message.tags().orElse(""))) {
                         use.accept(message);
@@ -147,7 +208,9 @@ public final class PrintMessages {
             call.line(read.line());
         } else {
             String line = read.line();
-            call.line(line.substring(0, line.length() - read.shownBody().length()) + "NOT PRINT BODY");
+            call.line(
+                    line.substring(0, line.length() - read.shownBody().length())
+                            + "NOT PRINT BODY");
         }
         printed++;
         if (call.out().checkError()) { // as behind "| head"; don't read the rest

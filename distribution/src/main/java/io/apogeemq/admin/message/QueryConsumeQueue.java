@@ -23,27 +23,55 @@ public final class QueryConsumeQueue {
     private QueryConsumeQueue() {}
 
     public static Command command() {
-        return new Command(Subject.MESSAGES, "queryCq", "show where the entries of a queue point into the log",
-                new Options().addOption(OptionTexts.required("t", "topic", "name of the topic"))
+        return new Command(
+                Subject.MESSAGES,
+                "queryCq",
+                "show where the entries of a queue point into the log",
+                new Options()
+                        .addOption(OptionTexts.required("t", "topic", "name of the topic"))
                         .addOption(OptionTexts.required("q", "queue", "the queue id"))
                         .addOption(OptionTexts.required("i", "index", "offset of the first entry"))
-                        .addOption(OptionTexts.value("c", "count", "number of entries (default: 10, at most 10000)"))
-                        .addOption(OptionTexts.value("b", "broker", "the broker, host:port (default: the first of the topic)"))
-                        .addOption(OptionTexts.value("g", "consumer", "try the tag filter of this group on each entry")),
-                List.of("-t orders -q 0 -i 4711", "-t orders -q 0 -i 0 -c 3 -b 192.0.2.1:10911 -g billing"), QueryConsumeQueue::run);
+                        .addOption(
+                                OptionTexts.value(
+                                        "c",
+                                        "count",
+                                        "number of entries (default: 10, at most 10000)"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "b",
+                                        "broker",
+                                        "the broker, host:port (default: the first of the topic)"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "g",
+                                        "consumer",
+                                        "try the tag filter of this group on each entry")),
+                List.of(
+                        "-t orders -q 0 -i 4711",
+                        "-t orders -q 0 -i 0 -c 3 -b 192.0.2.1:10911 -g billing"),
+                QueryConsumeQueue::run);
     }
 
     private static void run(Invocation call) {
         Arguments arguments = call.arguments();
-        var range = new QueryConsumeQueueRequestHeader(arguments.require("topic"),
-                arguments.intOr("queue", 0, 0, Integer.MAX_VALUE),
-                arguments.longOr("index", 0, 0, Long.MAX_VALUE),
-                arguments.intOr("count", DEFAULT_ENTRIES, 1, ConsumeQueueEntries.MAX_ENTRIES),
-                arguments.text("consumer").orElse(""));
+        var range =
+                new QueryConsumeQueueRequestHeader(
+                        arguments.require("topic"),
+                        arguments.intOr("queue", 0, 0, Integer.MAX_VALUE),
+                        arguments.longOr("index", 0, 0, Long.MAX_VALUE),
+                        arguments.intOr(
+                                "count", DEFAULT_ENTRIES, 1, ConsumeQueueEntries.MAX_ENTRIES),
+                        arguments.text("consumer").orElse(""));
         String broker = arguments.text("broker").orElseGet(() -> firstBroker(call, range.topic()));
         ConsumeQueueEntries found = call.admin().cluster().contents(broker).entries(range);
         if (found.entries().isEmpty()) {
-            throw new CommandFailed("there is no entry " + range.index() + "; the queue begins at " + found.minOffset() + " and ends before " + found.maxOffset());
+            throw new CommandFailed(
+                    "there is no entry "
+                            + range.index()
+                            + "; the queue begins at "
+                            + found.minOffset()
+                            + " and ends before "
+                            + found.maxOffset());
         }
         call.answer(found, out -> print(out, range.index(), found));
     }
@@ -51,7 +79,8 @@ public final class QueryConsumeQueue {
     private static String firstBroker(Invocation call, String topic) {
         List<String> brokers = call.admin().topics().addresses(topic, Optional.empty());
         if (brokers.size() > 1) {
-            call.warn("showing broker " + brokers.get(0) + "; choose among " + brokers + " with -b");
+            call.warn(
+                    "showing broker " + brokers.get(0) + "; choose among " + brokers + " with -b");
         }
         return brokers.get(0);
     }
@@ -64,9 +93,17 @@ public final class QueryConsumeQueue {
         section(out, "Queue data:", "max: " + found.maxOffset() + ", min: " + found.minOffset());
         long index = firstIndex;
         for (ConsumeQueueEntries.Entry entry : found.entries()) {
-            section(out, "idx: " + index++, String.format(Locale.ROOT,
-                    "ConsumeQueueData{physicOffset=%d, physicSize=%d, tagsCode=%d, extendDataJson='null', bitMap='null', eval=%b, msg='%s'}",
-                    entry.physicalOffset(), entry.recordBytes(), entry.tagsCode(), entry.matches(), entry.note().isEmpty() ? "null" : entry.note()));
+            section(
+                    out,
+                    "idx: " + index++,
+                    String.format(
+                            Locale.ROOT,
+                            "ConsumeQueueData{physicOffset=%d, physicSize=%d, tagsCode=%d, extendDataJson='null', bitMap='null', eval=%b, msg='%s'}",
+                            entry.physicalOffset(),
+                            entry.recordBytes(),
+                            entry.tagsCode(),
+                            entry.matches(),
+                            entry.note().isEmpty() ? "null" : entry.note()));
         }
     }
 

@@ -50,8 +50,12 @@ public final class QueryMessageById {
                         .addOption(
                                 OptionTexts.value(
                                         "c", "cluster", "only the brokers of this cluster"))
-.addOption(BodyCharset.option("f", "bodyFormat"))
-.addOption(OptionTexts.value("s", "sendMessage", "true: send it to its topic again, for all groups"));
+                        .addOption(BodyCharset.option("f", "bodyFormat"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "s",
+                                        "sendMessage",
+                                        "true: send it to its topic again, for all groups"));
         DirectDelivery.addOptions(options);
         return options;
     }

@@ -18,13 +18,18 @@ public final class QueryMessageByOffset {
     private QueryMessageByOffset() {}
 
     public static Command command() {
-        return new Command(Subject.MESSAGES, "queryMsgByOffset", "show the message at an offset of a queue",
-                new Options().addOption(OptionTexts.required("t", "topic", "its topic"))
+        return new Command(
+                Subject.MESSAGES,
+                "queryMsgByOffset",
+                "show the message at an offset of a queue",
+                new Options()
+                        .addOption(OptionTexts.required("t", "topic", "its topic"))
                         .addOption(OptionTexts.required("b", "brokerName", "name of its broker"))
                         .addOption(OptionTexts.required("i", "queueId", "its queue"))
                         .addOption(OptionTexts.required("o", "offset", "its offset in the queue"))
                         .addOption(BodyCharset.option("f", "bodyFormat")),
-                List.of("-t orders -b broker-a -i 0 -o 4711"), QueryMessageByOffset::run);
+                List.of("-t orders -b broker-a -i 0 -o 4711"),
+                QueryMessageByOffset::run);
     }
 
     private static void run(Invocation call) {
@@ -35,8 +40,16 @@ public final class QueryMessageByOffset {
         MessageQueue queue = NamedQueue.of(arguments, reader);
         PulledMessages pulled = reader.pull(queue, offset, 1);
         if (pulled.messages().isEmpty() || pulled.messages().get(0).queueOffset() != offset) {
-            throw new CommandFailed("there is no message at offset " + offset + "; the queue "
-                    + (pulled.minOffset() < pulled.maxOffset() ? "has the offsets " + pulled.minOffset() + " to " + (pulled.maxOffset() - 1) : "is empty"));
+            throw new CommandFailed(
+                    "there is no message at offset "
+                            + offset
+                            + "; the queue "
+                            + (pulled.minOffset() < pulled.maxOffset()
+                                    ? "has the offsets "
+                                            + pulled.minOffset()
+                                            + " to "
+                                            + (pulled.maxOffset() - 1)
+                                    : "is empty"));
         }
         var found = new LocatedMessage(queue.brokerName(), pulled.messages().get(0));
         MessageReport.answer(call, MessageReport.of(call, List.of(charset.converted(found))), true);

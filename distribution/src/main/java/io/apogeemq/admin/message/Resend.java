@@ -19,20 +19,39 @@ import java.util.List;
  */
 final class Resend {
     private static final String GROUP = "ReSendMsgById";
-    private static final SendOptions LONG_TIMEOUT = SendOptions.DEFAULT.withTimeout(Duration.ofSeconds(15));
+    private static final SendOptions LONG_TIMEOUT =
+            SendOptions.DEFAULT.withTimeout(Duration.ofSeconds(15));
 
     private Resend() {}
 
     static void run(Invocation call, List<LocatedMessage> messages) {
         List<JsonBody> results = new ArrayList<>();
-        try (Producer producer = Producer.builder().connections(call.admin().connections()).group(GROUP).build()) {
+        try (Producer producer =
+                Producer.builder().connections(call.admin().connections()).group(GROUP).build()) {
             for (LocatedMessage located : messages) {
                 MessageExt stored = located.message();
-                byte[] plain = BodyCodec.plainBody(stored.sysFlag(), stored.body(), BodyCodec.DEFAULT_MAX_BYTES);
-                SendReceipt receipt = producer.send(stored.withPlainBody(plain).toMessage(stored.topic()), LONG_TIMEOUT);
-                call.line("SendResult [sendStatus=" + receipt.status() + ", msgId=" + receipt.messageId() + ", offsetMsgId=" + receipt.offsetMessageId() + "]");
-                results.add(json -> json.beginObject().member("msgId", receipt.messageId()).member("offsetMsgId", receipt.offsetMessageId())
-                        .member("sendResult", receipt.status().name()).endObject());
+                byte[] plain =
+                        BodyCodec.plainBody(
+                                stored.sysFlag(), stored.body(), BodyCodec.DEFAULT_MAX_BYTES);
+                SendReceipt receipt =
+                        producer.send(
+                                stored.withPlainBody(plain).toMessage(stored.topic()),
+                                LONG_TIMEOUT);
+                call.line(
+                        "SendResult [sendStatus="
+                                + receipt.status()
+                                + ", msgId="
+                                + receipt.messageId()
+                                + ", offsetMsgId="
+                                + receipt.offsetMessageId()
+                                + "]");
+                results.add(
+                        json ->
+                                json.beginObject()
+                                        .member("msgId", receipt.messageId())
+                                        .member("offsetMsgId", receipt.offsetMessageId())
+                                        .member("sendResult", receipt.status().name())
+                                        .endObject());
             }
         }
         call.answer(json -> json.beginObject().objects("results", results).endObject(), out -> {});

@@ -19,36 +19,64 @@ import org.apache.commons.cli.Options;
  */
 public final class ExportConfigs {
     private static final Set<String> KEYS =
-            Set.of("autoCreateSubscriptionGroup", "autoCreateTopicEnable", "brokerClusterName", "brokerId", "brokerName", "brokerRole",
-                    "fileReservedTime", "flushDiskType", "maxMessageSize", "messageDelayLevel", "msgTraceTopicName", "slaveReadEnable",
-                    "traceOn", "traceTopicEnable", "useTLS");
+            Set.of(
+                    "autoCreateSubscriptionGroup",
+                    "autoCreateTopicEnable",
+                    "brokerClusterName",
+                    "brokerId",
+                    "brokerName",
+                    "brokerRole",
+                    "fileReservedTime",
+                    "flushDiskType",
+                    "maxMessageSize",
+                    "messageDelayLevel",
+                    "msgTraceTopicName",
+                    "slaveReadEnable",
+                    "traceOn",
+                    "traceTopicEnable",
+                    "useTLS");
 
     private ExportConfigs() {}
 
     public static Command command() {
-        return new Command(Subject.METADATA, "exportConfigs", "write the main settings of a cluster's masters to configs.json",
-                new Options().addOption(OptionTexts.required("c", "clusterName", "name of the cluster")).addOption(ExportFile.option()),
-                List.of("-c DefaultCluster -f export"), ExportConfigs::run);
+        return new Command(
+                Subject.METADATA,
+                "exportConfigs",
+                "write the main settings of a cluster's masters to configs.json",
+                new Options()
+                        .addOption(OptionTexts.required("c", "clusterName", "name of the cluster"))
+                        .addOption(ExportFile.option()),
+                List.of("-c DefaultCluster -f export"),
+                ExportConfigs::run);
     }
 
     private static void run(Invocation call) {
-        List<BrokerNode> brokers = call.admin().cluster().brokers(call.arguments().require("clusterName"));
+        List<BrokerNode> brokers =
+                call.admin().cluster().brokers(call.arguments().require("clusterName"));
         Map<String, Map<String, String>> masters = new TreeMap<>();
         for (BrokerNode broker : brokers) {
             if (broker.isMaster()) {
-                Map<String, String> settings = new TreeMap<>(call.admin().cluster().brokerConfig(broker.address()));
+                Map<String, String> settings =
+                        new TreeMap<>(call.admin().cluster().brokerConfig(broker.address()));
                 settings.keySet().retainAll(KEYS);
                 masters.put(broker.brokerName(), settings);
             }
         }
         int nameServers = call.admin().nameServers().addresses().size();
-        ExportFile.write(call, "configs.json",
+        ExportFile.write(
+                call,
+                "configs.json",
                 json -> {
                     json.beginObject().name("brokerConfigs").beginObject();
                     masters.forEach(json::texts);
-                    json.endObject().name("clusterScale").beginObject()
-                            .member("masterBrokerSize", masters.size()).member("namesrvSize", nameServers)
-                            .member("slaveBrokerSize", brokers.size() - masters.size()).endObject().endObject();
+                    json.endObject()
+                            .name("clusterScale")
+                            .beginObject()
+                            .member("masterBrokerSize", masters.size())
+                            .member("namesrvSize", nameServers)
+                            .member("slaveBrokerSize", brokers.size() - masters.size())
+                            .endObject()
+                            .endObject();
                 });
     }
 }

@@ -18,7 +18,8 @@ final class ExportFile {
     private ExportFile() {}
 
     static Option option() {
-        return OptionTexts.value("f", "filePath", "folder for the file (default: /tmp/rocketmq/export)");
+        return OptionTexts.value(
+                "f", "filePath", "folder for the file (default: /tmp/rocketmq/export)");
     }
 
     /** Writes the file, keeps an earlier one as {@code .bak}, and prints the command's result. */
@@ -30,8 +31,11 @@ final class ExportFile {
             String text = IndentedJson.of(WireJson.text(content)) + System.lineSeparator();
             new AtomicFile(file.toAbsolutePath()).replace(text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            throw new CommandFailed("can't write '" + file + "': " + e + "; choose a folder with -f");
+            throw new CommandFailed(
+                    "can't write '" + file + "': " + e + "; choose a folder with -f");
         }
-        call.answer(json -> json.beginObject().member("file", file.toString()).endObject(), out -> out.println("export " + file + " success"));
+        call.answer(
+                json -> json.beginObject().member("file", file.toString()).endObject(),
+                out -> out.println("export " + file + " success"));
     }
 }

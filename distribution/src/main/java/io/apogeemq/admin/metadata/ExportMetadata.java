@@ -31,13 +31,28 @@ public final class ExportMetadata {
     private ExportMetadata() {}
 
     public static Command command() {
-        return new Command(Subject.METADATA, "exportMetadata", "write the topics and groups to metadata.json",
-                new Options().addOptionGroup(OptionTexts.brokerOrCluster()).addOption(ExportFile.option())
-                        .addOptionGroup(new OptionGroup()
-                                .addOption(OptionTexts.flag("t", "topic", "only topics, to topic.json"))
-                                .addOption(OptionTexts.flag("g", "subscriptionGroup", "only groups, to subscriptionGroup.json")))
-                        .addOption(OptionTexts.flag("s", "specialTopic", "also retry and dead-letter topics")),
-                List.of("-c DefaultCluster -f export"), ExportMetadata::run);
+        return new Command(
+                Subject.METADATA,
+                "exportMetadata",
+                "write the topics and groups to metadata.json",
+                new Options()
+                        .addOptionGroup(OptionTexts.brokerOrCluster())
+                        .addOption(ExportFile.option())
+                        .addOptionGroup(
+                                new OptionGroup()
+                                        .addOption(
+                                                OptionTexts.flag(
+                                                        "t", "topic", "only topics, to topic.json"))
+                                        .addOption(
+                                                OptionTexts.flag(
+                                                        "g",
+                                                        "subscriptionGroup",
+                                                        "only groups, to subscriptionGroup.json")))
+                        .addOption(
+                                OptionTexts.flag(
+                                        "s", "specialTopic", "also retry and dead-letter topics")),
+                List.of("-c DefaultCluster -f export"),
+                ExportMetadata::run);
     }
 
     private static void run(Invocation call) {
@@ -45,16 +60,28 @@ public final class ExportMetadata {
         SortedMap<String, SubscriptionGroupConfig> groups = new TreeMap<>();
         for (String address : brokers(call)) {
             Metadata here = Metadata.of(call.admin().cluster().contents(address));
-            here.topics().forEach((name, topic) -> topics.merge(name, topic, (first, next) -> sum(call, first, next)));
-            here.groups().forEach((name, group) -> groups.merge(name, group, (first, next) -> sum(call, first, next)));
+            here.topics()
+                    .forEach(
+                            (name, topic) ->
+                                    topics.merge(
+                                            name, topic, (first, next) -> sum(call, first, next)));
+            here.groups()
+                    .forEach(
+                            (name, group) ->
+                                    groups.merge(
+                                            name, group, (first, next) -> sum(call, first, next)));
         }
         if (!call.arguments().has("specialTopic")) {
-            topics.keySet().removeIf(name -> TopicName.isRetry(name) || TopicName.isDeadLetter(name));
+            topics.keySet()
+                    .removeIf(name -> TopicName.isRetry(name) || TopicName.isDeadLetter(name));
         }
         boolean hasTopics = !call.arguments().has("subscriptionGroup");
         boolean hasGroups = !call.arguments().has("topic");
-        String name = hasTopics && hasGroups ? "metadata" : hasTopics ? "topic" : "subscriptionGroup";
-        ExportFile.write(call, name + ".json",
+        String name =
+                hasTopics && hasGroups ? "metadata" : hasTopics ? "topic" : "subscriptionGroup";
+        ExportFile.write(
+                call,
+                name + ".json",
                 json -> {
                     json.beginObject().member("exportTime", System.currentTimeMillis());
                     if (hasTopics) {
@@ -73,7 +100,10 @@ public final class ExportMetadata {
             return Targets.of(call).addresses();
         }
         Map<String, String> byName = new TreeMap<>();
-        call.admin().cluster().brokers(call.arguments().require("clusterName")).forEach(it -> byName.putIfAbsent(it.brokerName(), it.address()));
+        call.admin()
+                .cluster()
+                .brokers(call.arguments().require("clusterName"))
+                .forEach(it -> byName.putIfAbsent(it.brokerName(), it.address()));
         return byName.values();
     }
 
@@ -81,21 +111,30 @@ public final class ExportMetadata {
         if (!next.withQueueNums(first.readQueueNums(), first.writeQueueNums()).equals(first)) {
             call.warn(differs("topic", first.topicName()));
         }
-        return first.withQueueNums(first.readQueueNums() + next.readQueueNums(), first.writeQueueNums() + next.writeQueueNums());
+        return first.withQueueNums(
+                first.readQueueNums() + next.readQueueNums(),
+                first.writeQueueNums() + next.writeQueueNums());
     }
 
-    private static SubscriptionGroupConfig sum(Invocation call, SubscriptionGroupConfig first, SubscriptionGroupConfig next) {
+    private static SubscriptionGroupConfig sum(
+            Invocation call, SubscriptionGroupConfig first, SubscriptionGroupConfig next) {
         if (!next.toBuilder().retryQueueNums(first.retryQueueNums()).build().equals(first)) {
             call.warn(differs("group", first.groupName()));
         }
-        return first.toBuilder().retryQueueNums(first.retryQueueNums() + next.retryQueueNums()).build();
+        return first.toBuilder()
+                .retryQueueNums(first.retryQueueNums() + next.retryQueueNums())
+                .build();
     }
 
     private static String differs(String kind, String name) {
-        return kind + " '" + name + "' has different settings on its brokers; the file has those of the first";
+        return kind
+                + " '"
+                + name
+                + "' has different settings on its brokers; the file has those of the first";
     }
 
-    private static <T> void table(JsonOut json, String name, Map<String, T> rows, Function<T, JsonBody> body) {
+    private static <T> void table(
+            JsonOut json, String name, Map<String, T> rows, Function<T, JsonBody> body) {
         json.name(name).beginObject();
         rows.forEach((key, row) -> json.member(key, body.apply(row)));
         json.endObject();

@@ -28,15 +28,31 @@ public final class ImportMetadata {
     private ImportMetadata() {}
 
     public static Command command() {
-        return new Command(Subject.METADATA, "importMetadata", "create or update the topics and groups of an export",
-                new Options().addOptionGroup(OptionTexts.brokerOrCluster())
-                        .addOption(OptionTexts.required("f", "filename", "a file that exportMetadata wrote, ours or RocketMQ's"))
-                        .addOption(Option.builder().longOpt("dryRun").desc("only show what would change").get()),
-                List.of("-c DefaultCluster -f export/metadata.json --dryRun", "-c DefaultCluster -f export/metadata.json"), ImportMetadata::run);
+        return new Command(
+                Subject.METADATA,
+                "importMetadata",
+                "create or update the topics and groups of an export",
+                new Options()
+                        .addOptionGroup(OptionTexts.brokerOrCluster())
+                        .addOption(
+                                OptionTexts.required(
+                                        "f",
+                                        "filename",
+                                        "a file that exportMetadata wrote, ours or RocketMQ's"))
+                        .addOption(
+                                Option.builder()
+                                        .longOpt("dryRun")
+                                        .desc("only show what would change")
+                                        .get()),
+                List.of(
+                        "-c DefaultCluster -f export/metadata.json --dryRun",
+                        "-c DefaultCluster -f export/metadata.json"),
+                ImportMetadata::run);
     }
 
     private static void run(Invocation call) {
-        Metadata wanted = new MetadataFile(call.arguments().require("filename"), call::warn).export();
+        Metadata wanted =
+                new MetadataFile(call.arguments().require("filename"), call::warn).export();
         call.arguments().text("clusterName").ifPresent(cluster -> requireAllMasters(call, cluster));
         Targets targets = Targets.of(call);
         Map<String, Metadata> present = new LinkedHashMap<>();
@@ -54,13 +70,23 @@ public final class ImportMetadata {
                     }
                     reached.add(address);
                 });
-        List<ImportPlan.Change> changes = plan.changes().stream().filter(it -> reached.contains(it.broker())).toList();
+        List<ImportPlan.Change> changes =
+                plan.changes().stream().filter(it -> reached.contains(it.broker())).toList();
         if (!call.isJson()) {
             print(call.out(), changes);
         }
-        targets.finish(call, json -> json.objects("changes", changes).member("dryRun", isDryRun).strings("notes", plan.notes()));
-        call.line(changes.isEmpty() ? "nothing to change"
-                : isDryRun ? "dry run, nothing was changed; changes: " + changes.size() : "import success; changes: " + changes.size());
+        targets.finish(
+                call,
+                json ->
+                        json.objects("changes", changes)
+                                .member("dryRun", isDryRun)
+                                .strings("notes", plan.notes()));
+        call.line(
+                changes.isEmpty()
+                        ? "nothing to change"
+                        : isDryRun
+                                ? "dry run, nothing was changed; changes: " + changes.size()
+                                : "import success; changes: " + changes.size());
     }
 
     /** Without one of them, the queues would be spread over the others for good. */
@@ -68,16 +94,28 @@ public final class ImportMetadata {
         List<BrokerNode> brokers = call.admin().cluster().brokers(cluster);
         Set<String> headless = new TreeSet<>();
         brokers.forEach(it -> headless.add(it.brokerName()));
-        brokers.stream().filter(BrokerNode::isMaster).forEach(it -> headless.remove(it.brokerName()));
+        brokers.stream()
+                .filter(BrokerNode::isMaster)
+                .forEach(it -> headless.remove(it.brokerName()));
         if (!headless.isEmpty()) {
-            throw new CommandFailed("nothing was changed, because " + headless + " has no master; try again when it has one");
+            throw new CommandFailed(
+                    "nothing was changed, because "
+                            + headless
+                            + " has no master; try again when it has one");
         }
     }
 
     private static void print(PrintStream out, List<ImportPlan.Change> changes) {
         if (!changes.isEmpty()) {
-            TextTable table = new TextTable().column("#Broker", 22).column("#Action", 8).column("#Kind", 6).column("#Name", 32).column("#Details", 8);
-            changes.forEach(it -> table.row(it.broker(), it.action(), it.kind(), it.name(), it.details()));
+            TextTable table =
+                    new TextTable()
+                            .column("#Broker", 22)
+                            .column("#Action", 8)
+                            .column("#Kind", 6)
+                            .column("#Name", 32)
+                            .column("#Details", 8);
+            changes.forEach(
+                    it -> table.row(it.broker(), it.action(), it.kind(), it.name(), it.details()));
             table.print(out);
         }
     }

@@ -27,7 +27,8 @@ final class ImportPlan {
     private final Map<String, Metadata> present; // by address, in the order of the broker names
     private final List<Change> changes = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
-    private final Map<String, SortedMap<String, TopicConfig>> topics = new HashMap<>(); // by address
+    private final Map<String, SortedMap<String, TopicConfig>> topics =
+            new HashMap<>(); // by address
     private final Map<String, SortedMap<String, SubscriptionGroupConfig>> groups = new HashMap<>();
 
     /**
@@ -35,11 +36,17 @@ final class ImportPlan {
      *
      * @param details the queues of a new topic, or the settings that change
      */
-    record Change(String broker, String action, String kind, String name, String details) implements JsonBody {
+    record Change(String broker, String action, String kind, String name, String details)
+            implements JsonBody {
         @Override
         public void write(JsonOut out) {
-            out.beginObject().member("action", action).member("broker", broker).member("details", details)
-                    .member("kind", kind).member("name", name).endObject();
+            out.beginObject()
+                    .member("action", action)
+                    .member("broker", broker)
+                    .member("details", details)
+                    .member("kind", kind)
+                    .member("name", name)
+                    .endObject();
         }
     }
 
@@ -72,21 +79,51 @@ final class ImportPlan {
 
     private void plan(TopicConfig topic, int position) {
         Map<String, TopicConfig> existing = new LinkedHashMap<>();
-        present.forEach((address, here) -> Optional.ofNullable(here.topics().get(topic.topicName())).ifPresent(it -> existing.put(address, it)));
+        present.forEach(
+                (address, here) ->
+                        Optional.ofNullable(here.topics().get(topic.topicName()))
+                                .ifPresent(it -> existing.put(address, it)));
         Map<String, TopicConfig> shares = spread(topic, position);
-        boolean fits = existing.entrySet().stream().allMatch(it -> shares.containsKey(it.getKey()) && queues(shares.get(it.getKey())).equals(queues(it.getValue())));
+        boolean fits =
+                existing.entrySet().stream()
+                        .allMatch(
+                                it ->
+                                        shares.containsKey(it.getKey())
+                                                && queues(shares.get(it.getKey()))
+                                                        .equals(queues(it.getValue())));
         if (!fits) {
             shares.clear();
-            existing.forEach((address, old) -> shares.put(address, topic.withQueueNums(old.readQueueNums(), old.writeQueueNums())));
-            String total = queues(topic.withQueueNums(
-                    existing.values().stream().mapToInt(TopicConfig::readQueueNums).sum(),
-                    existing.values().stream().mapToInt(TopicConfig::writeQueueNums).sum()));
+            existing.forEach(
+                    (address, old) ->
+                            shares.put(
+                                    address,
+                                    topic.withQueueNums(
+                                            old.readQueueNums(), old.writeQueueNums())));
+            String total =
+                    queues(
+                            topic.withQueueNums(
+                                    existing.values().stream()
+                                            .mapToInt(TopicConfig::readQueueNums)
+                                            .sum(),
+                                    existing.values().stream()
+                                            .mapToInt(TopicConfig::writeQueueNums)
+                                            .sum()));
             if (!total.equals(queues(topic))) {
-                notes.add("topic '" + topic.topicName() + "' keeps its " + total + "; the file has " + queues(topic) + "; 'mqadmin topicExpand' adds queues");
+                notes.add(
+                        "topic '"
+                                + topic.topicName()
+                                + "' keeps its "
+                                + total
+                                + "; the file has "
+                                + queues(topic)
+                                + "; 'mqadmin topicExpand' adds queues");
             }
         }
         if (topic.order() && existing.isEmpty()) {
-            notes.add("topic '" + topic.topicName() + "' is ordered; an export lacks its fixed queues, set them with 'mqadmin updateOrderConf'");
+            notes.add(
+                    "topic '"
+                            + topic.topicName()
+                            + "' is ordered; an export lacks its fixed queues, set them with 'mqadmin updateOrderConf'");
         }
         shares.forEach((address, share) -> plan(address, share, existing.get(address)));
     }
@@ -94,11 +131,15 @@ final class ImportPlan {
     /** Each topic begins at another master, so that small topics don't all go to the first. */
     private Map<String, TopicConfig> spread(TopicConfig topic, int position) {
         List<String> masters = List.copyOf(present.keySet());
-        int count = Math.min(masters.size(), Math.min(topic.readQueueNums(), topic.writeQueueNums()));
+        int count =
+                Math.min(masters.size(), Math.min(topic.readQueueNums(), topic.writeQueueNums()));
         Map<String, TopicConfig> shares = new LinkedHashMap<>();
         for (int i = 0; i < count; i++) {
-            shares.put(masters.get((position + i) % masters.size()),
-                    topic.withQueueNums(share(topic.readQueueNums(), count, i), share(topic.writeQueueNums(), count, i)));
+            shares.put(
+                    masters.get((position + i) % masters.size()),
+                    topic.withQueueNums(
+                            share(topic.readQueueNums(), count, i),
+                            share(topic.writeQueueNums(), count, i)));
         }
         return shares;
     }
@@ -108,25 +149,45 @@ final class ImportPlan {
     }
 
     private void plan(String address, TopicConfig share, TopicConfig oldOrNull) {
-        String details = oldOrNull == null ? queues(share) : differences(settings(oldOrNull), settings(share));
+        String details =
+                oldOrNull == null
+                        ? queues(share)
+                        : differences(settings(oldOrNull), settings(share));
         if (!details.isEmpty()) {
             topics.get(address).put(share.topicName(), share);
-            changes.add(new Change(address, oldOrNull == null ? "create" : "update", "topic", share.topicName(), details));
+            changes.add(
+                    new Change(
+                            address,
+                            oldOrNull == null ? "create" : "update",
+                            "topic",
+                            share.topicName(),
+                            details));
         }
     }
 
     /** Every master gets the group, because its members may use any topic. */
     private void plan(SubscriptionGroupConfig group) {
         int retryQueues = (group.retryQueueNums() + present.size() - 1) / present.size();
-        present.forEach((address, here) -> {
-            SubscriptionGroupConfig old = here.groups().get(group.groupName());
-            SubscriptionGroupConfig share = group.toBuilder().retryQueueNums(old == null ? retryQueues : old.retryQueueNums()).build();
-            String details = old == null ? "" : differences(settings(old), settings(share));
-            if (old == null || !details.isEmpty()) {
-                groups.get(address).put(group.groupName(), share);
-                changes.add(new Change(address, old == null ? "create" : "update", "group", group.groupName(), details));
-            }
-        });
+        present.forEach(
+                (address, here) -> {
+                    SubscriptionGroupConfig old = here.groups().get(group.groupName());
+                    SubscriptionGroupConfig share =
+                            group.toBuilder()
+                                    .retryQueueNums(
+                                            old == null ? retryQueues : old.retryQueueNums())
+                                    .build();
+                    String details = old == null ? "" : differences(settings(old), settings(share));
+                    if (old == null || !details.isEmpty()) {
+                        groups.get(address).put(group.groupName(), share);
+                        changes.add(
+                                new Change(
+                                        address,
+                                        old == null ? "create" : "update",
+                                        "group",
+                                        group.groupName(),
+                                        details));
+                    }
+                });
     }
 
     private static String queues(TopicConfig topic) {
@@ -137,7 +198,13 @@ final class ImportPlan {
     private static String differences(Map<String, Object> before, Map<String, Object> after) {
         return after.entrySet().stream()
                 .filter(it -> !it.getValue().equals(before.get(it.getKey())))
-                .map(it -> it.getKey() + ": " + before.getOrDefault(it.getKey(), "none") + " -> " + it.getValue())
+                .map(
+                        it ->
+                                it.getKey()
+                                        + ": "
+                                        + before.getOrDefault(it.getKey(), "none")
+                                        + " -> "
+                                        + it.getValue())
                 .collect(Collectors.joining(", "));
     }
 

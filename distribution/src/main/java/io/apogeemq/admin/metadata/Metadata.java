@@ -12,7 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The topics and groups of a broker, a cluster or a file, by name. Threads: immutable. */
-record Metadata(SortedMap<String, TopicConfig> topics, SortedMap<String, SubscriptionGroupConfig> groups) {
+record Metadata(
+        SortedMap<String, TopicConfig> topics, SortedMap<String, SubscriptionGroupConfig> groups) {
     static final String TOPICS = "topicConfigTable";
     static final String GROUPS = "subscriptionGroupTable";
 
@@ -34,17 +35,31 @@ record Metadata(SortedMap<String, TopicConfig> topics, SortedMap<String, Subscri
     /** Attributes as brokers take them: a name without a sign is one to set. */
     static Map<String, String> asChanges(Map<String, String> attributes) {
         Map<String, String> changes = new TreeMap<>();
-        attributes.forEach((name, value) -> changes.put(name.startsWith("+") || name.startsWith("-") ? name : "+" + name, value));
+        attributes.forEach(
+                (name, value) ->
+                        changes.put(
+                                name.startsWith("+") || name.startsWith("-") ? name : "+" + name,
+                                value));
         return changes;
     }
 
     /** Creates or updates the topics on a broker, then the groups; each of the two all or none. */
     void applyTo(BrokerContents broker) {
         if (!topics.isEmpty()) {
-            broker.updateTopics(topics.values().stream().map(it -> it.withAttributes(asChanges(it.attributes()))).toList());
+            broker.updateTopics(
+                    topics.values().stream()
+                            .map(it -> it.withAttributes(asChanges(it.attributes())))
+                            .toList());
         }
         if (!groups.isEmpty()) {
-            broker.updateGroups(groups.values().stream().map(it -> it.toBuilder().attributes(asChanges(it.attributes())).build()).toList());
+            broker.updateGroups(
+                    groups.values().stream()
+                            .map(
+                                    it ->
+                                            it.toBuilder()
+                                                    .attributes(asChanges(it.attributes()))
+                                                    .build())
+                            .toList());
         }
     }
 }

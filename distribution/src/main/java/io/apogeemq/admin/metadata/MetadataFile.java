@@ -46,9 +46,12 @@ final class MetadataFile {
     static final int MAX_BYTES = 16 << 20;
 
     private static final int MAX_QUEUES = 65_536;
-    private static final Set<String> TOPIC_MEMBERS = members(TopicConfigJson.toJson(TopicConfig.named("any")));
+    private static final Set<String> TOPIC_MEMBERS =
+            members(TopicConfigJson.toJson(TopicConfig.named("any")));
     private static final Set<String> GROUP_MEMBERS =
-            members(SubscriptionGroupConfigJson.toJson(SubscriptionGroupConfig.named("any")), "subscriptionDataSet");
+            members(
+                    SubscriptionGroupConfigJson.toJson(SubscriptionGroupConfig.named("any")),
+                    "subscriptionDataSet");
 
     private final String name;
     private final Consumer<String> warnings;
@@ -73,15 +76,24 @@ final class MetadataFile {
 
     /** Reads what exportMetadata writes, ours or RocketMQ's. */
     Metadata export() {
-        return read(json -> {
-            if (json[0] == '[') {
-                throw problem("it is a list; use updateTopicList or updateSubGroupList");
-            }
-            JsonObject whole = WireJson.object(json);
-            checkMembers("the file", whole, Set.of(Metadata.TOPICS, Metadata.GROUPS, "exportTime", "dataVersion", "forbiddenTable"));
-            eachOf(rows(whole, Metadata.TOPICS, "topicName"), this::addTopic);
-            eachOf(rows(whole, Metadata.GROUPS, "groupName"), this::addGroup);
-        });
+        return read(
+                json -> {
+                    if (json[0] == '[') {
+                        throw problem("it is a list; use updateTopicList or updateSubGroupList");
+                    }
+                    JsonObject whole = WireJson.object(json);
+                    checkMembers(
+                            "the file",
+                            whole,
+                            Set.of(
+                                    Metadata.TOPICS,
+                                    Metadata.GROUPS,
+                                    "exportTime",
+                                    "dataVersion",
+                                    "forbiddenTable"));
+                    eachOf(rows(whole, Metadata.TOPICS, "topicName"), this::addTopic);
+                    eachOf(rows(whole, Metadata.GROUPS, "groupName"), this::addGroup);
+                });
     }
 
     private Metadata read(Consumer<byte[]> parser) {
@@ -96,9 +108,18 @@ final class MetadataFile {
             if (e.position() == WireJsonException.NO_POSITION) {
                 throw problem(e.getMessage());
             }
-            String before = text.substring(0, text.length() - text.stripLeading().length())
-                    + new String(json, 0, Math.min(e.position(), json.length), StandardCharsets.UTF_8);
-            throw problem("it is not valid JSON near line " + Math.max(1, before.lines().count()) + ": " + e.getMessage());
+            String before =
+                    text.substring(0, text.length() - text.stripLeading().length())
+                            + new String(
+                                    json,
+                                    0,
+                                    Math.min(e.position(), json.length),
+                                    StandardCharsets.UTF_8);
+            throw problem(
+                    "it is not valid JSON near line "
+                            + Math.max(1, before.lines().count())
+                            + ": "
+                            + e.getMessage());
         }
         if (topics.isEmpty() && groups.isEmpty()) {
             warnings.accept("file '" + name + "' has no topics or groups");
@@ -121,7 +142,11 @@ final class MetadataFile {
         }
         boolean isUtf16 = bytes.length > 1 && (bytes[0] == (byte) 0xFF || bytes[0] == (byte) 0xFE);
         try {
-            String text = (isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            String text =
+                    (isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                            .newDecoder()
+                            .decode(ByteBuffer.wrap(bytes))
+                            .toString();
             return text.startsWith("\uFEFF") ? text.substring(1) : text;
         } catch (CharacterCodingException e) {
             throw problem("it is not UTF-8 text; save it as UTF-8");
@@ -130,7 +155,10 @@ final class MetadataFile {
 
     private List<JsonObject> list(byte[] json, String nameMember) {
         if (json[0] == '{') {
-            throw problem("it must be a list like [{\"" + nameMember + "\": \"orders\"}]; for a file of exportMetadata use importMetadata");
+            throw problem(
+                    "it must be a list like [{\""
+                            + nameMember
+                            + "\": \"orders\"}]; for a file of exportMetadata use importMetadata");
         }
         return WireJson.array(json).toObjects(row -> row);
     }
@@ -141,7 +169,16 @@ final class MetadataFile {
             String key = entry.key().asString();
             JsonObject row = entry.value().asObject();
             if (!key.equals(row.stringOr(nameMember, ""))) {
-                throw problem("'" + key + "' in " + table + " must have \"" + nameMember + "\": \"" + key + "\"");
+                throw problem(
+                        "'"
+                                + key
+                                + "' in "
+                                + table
+                                + " must have \""
+                                + nameMember
+                                + "\": \""
+                                + key
+                                + "\"");
             }
             rows.add(row);
         }
@@ -166,11 +203,14 @@ final class MetadataFile {
         checkChoice(entry, row, "topicFilterType", "SINGLE_TAG", "MULTI_TAG");
         TopicConfig topic = TopicConfigJson.read(row);
         checkName(entry, TopicName.problem(topic.topicName()));
-        if (Math.min(topic.readQueueNums(), topic.writeQueueNums()) < 1 || Math.max(topic.readQueueNums(), topic.writeQueueNums()) > MAX_QUEUES) {
-            throw problem(entry + ": readQueueNums and writeQueueNums must be from 1 to " + MAX_QUEUES);
+        if (Math.min(topic.readQueueNums(), topic.writeQueueNums()) < 1
+                || Math.max(topic.readQueueNums(), topic.writeQueueNums()) > MAX_QUEUES) {
+            throw problem(
+                    entry + ": readQueueNums and writeQueueNums must be from 1 to " + MAX_QUEUES);
         }
         if (!QueuePermission.isSettable(topic.perm())) {
-            throw problem(entry + ": perm " + topic.perm() + " must be 2 (write), 4 (read) or 6 (both)");
+            throw problem(
+                    entry + ": perm " + topic.perm() + " must be 2 (write), 4 (read) or 6 (both)");
         }
         if (topics.put(topic.topicName(), topic) != null) {
             throw problem(entry + ": the topic is there twice");
@@ -180,8 +220,14 @@ final class MetadataFile {
     private void addGroup(String entry, JsonObject row) {
         checkMembers(entry, row, GROUP_MEMBERS);
         JsonObject policy = row.objectOrEmpty("groupRetryPolicy");
-        checkMembers(entry, policy, Set.of("type", "customizedRetryPolicy", "exponentialRetryPolicy", "retryPolicy"));
-        checkMembers(entry, policy.objectOrEmpty("exponentialRetryPolicy"), Set.of("initial", "max", "multiplier"));
+        checkMembers(
+                entry,
+                policy,
+                Set.of("type", "customizedRetryPolicy", "exponentialRetryPolicy", "retryPolicy"));
+        checkMembers(
+                entry,
+                policy.objectOrEmpty("exponentialRetryPolicy"),
+                Set.of("initial", "max", "multiplier"));
         checkMembers(entry, policy.objectOrEmpty("customizedRetryPolicy"), Set.of("next"));
         checkChoice(entry, policy, "type", "CUSTOMIZED", "EXPONENTIAL");
         SubscriptionGroupConfig group = SubscriptionGroupConfigJson.read(row);
@@ -202,19 +248,29 @@ final class MetadataFile {
             if (!known.contains(member)) {
                 Optional<String> nearest = NearestName.to(member, new TreeSet<>(known));
                 if (nearest.isPresent()) {
-                    throw problem(where + " has '" + member + "'; did you mean '" + nearest.get() + "'?");
+                    throw problem(
+                            where + " has '" + member + "'; did you mean '" + nearest.get() + "'?");
                 }
                 if (ignored.add(member)) {
-                    warnings.accept("file '" + name + "': '" + member + "' of " + where + " is not known, and is ignored");
+                    warnings.accept(
+                            "file '"
+                                    + name
+                                    + "': '"
+                                    + member
+                                    + "' of "
+                                    + where
+                                    + " is not known, and is ignored");
                 }
             }
         }
     }
 
-    private void checkChoice(String entry, JsonObject object, String member, String usual, String other) {
+    private void checkChoice(
+            String entry, JsonObject object, String member, String usual, String other) {
         String value = object.stringOr(member, usual);
         if (!value.equals(usual) && !value.equals(other)) {
-            throw problem(entry + ": " + member + " '" + value + "' must be " + usual + " or " + other);
+            throw problem(
+                    entry + ": " + member + " '" + value + "' must be " + usual + " or " + other);
         }
     }
 

@@ -13,16 +13,29 @@ public final class TopicClusterList {
     private TopicClusterList() {}
 
     public static Command command() {
-        return new Command(Subject.TOPICS, "topicClusterList", "list the clusters that have a topic",
+        return new Command(
+                Subject.TOPICS,
+                "topicClusterList",
+                "list the clusters that have a topic",
                 new Options().addOption(OptionTexts.required("t", "topic", "name of the topic")),
-                List.of("-t orders"), TopicClusterList::run);
+                List.of("-t orders"),
+                TopicClusterList::run);
     }
 
     private static void run(Invocation call) {
         String topic = call.arguments().require("topic");
-        List<String> clusters = call.admin().topics().route(topic).brokerDatas().stream().map(BrokerData::cluster).distinct().sorted().toList();
+        List<String> clusters =
+                call.admin().topics().route(topic).brokerDatas().stream()
+                        .map(BrokerData::cluster)
+                        .distinct()
+                        .sorted()
+                        .toList();
         call.answer(
-                json -> json.beginObject().strings("clusters", clusters).member("topic", topic).endObject(),
+                json ->
+                        json.beginObject()
+                                .strings("clusters", clusters)
+                                .member("topic", topic)
+                                .endObject(),
                 out -> clusters.forEach(out::println));
     }
 }

@@ -22,11 +22,18 @@ public final class UpdateOrderConf {
     private UpdateOrderConf() {}
 
     public static Command command() {
-        return new Command(Subject.TOPICS, "updateOrderConf", "show, set or delete the queues that are fixed for ordered sends",
-                new Options().addOption(OptionTexts.required("t", "topic", "name of the topic"))
+        return new Command(
+                Subject.TOPICS,
+                "updateOrderConf",
+                "show, set or delete the queues that are fixed for ordered sends",
+                new Options()
+                        .addOption(OptionTexts.required("t", "topic", "name of the topic"))
                         .addOption(OptionTexts.required("m", "method", "get, put or delete"))
-                        .addOption(OptionTexts.value("v", "orderConf", "for put: broker:queues;broker:queues")),
-                List.of("-t orders -m get", "-t orders -m put -v 'broker-a:8;broker-b:8'"), UpdateOrderConf::run);
+                        .addOption(
+                                OptionTexts.value(
+                                        "v", "orderConf", "for put: broker:queues;broker:queues")),
+                List.of("-t orders -m get", "-t orders -m put -v 'broker-a:8;broker-b:8'"),
+                UpdateOrderConf::run);
     }
 
     private static void run(Invocation call) {
@@ -36,35 +43,55 @@ public final class UpdateOrderConf {
             case "get" -> get(call, topic);
             case "put" -> put(call, topic);
             case "delete" -> delete(call, topic);
-            default -> throw new UsageProblem("--method '" + method + "' must be get, put or delete");
+            default ->
+                    throw new UsageProblem("--method '" + method + "' must be get, put or delete");
         }
     }
 
     private static void get(Invocation call, String topic) {
         String order = call.admin().topics().orderOf(topic);
         if (order.isEmpty()) {
-            throw new CommandFailed("topic '" + topic + "' has no order configuration; set one with -m put");
+            throw new CommandFailed(
+                    "topic '" + topic + "' has no order configuration; set one with -m put");
         }
         call.answer(
-                json -> json.beginObject().member("orderConf", order).member("topic", topic).endObject(),
-                out -> out.println("get orderConf success. topic=[" + topic + "], orderConf=[" + order + "]"));
+                json ->
+                        json.beginObject()
+                                .member("orderConf", order)
+                                .member("topic", topic)
+                                .endObject(),
+                out ->
+                        out.println(
+                                "get orderConf success. topic=["
+                                        + topic
+                                        + "], orderConf=["
+                                        + order
+                                        + "]"));
     }
 
     private static void put(Invocation call, String topic) {
         String order = call.arguments().require("orderConf");
         // Producers parse this text, and can't send to the topic if it is malformed.
-        if (!Stream.of(order.split(";", -1)).allMatch(part -> part.matches("[^:\\s]+:[1-9]\\d{0,4}"))) {
-            throw new UsageProblem("--orderConf '" + order + "' must be like 'broker-a:8;broker-b:8'");
+        if (!Stream.of(order.split(";", -1))
+                .allMatch(part -> part.matches("[^:\\s]+:[1-9]\\d{0,4}"))) {
+            throw new UsageProblem(
+                    "--orderConf '" + order + "' must be like 'broker-a:8;broker-b:8'");
         }
         Targets servers = Targets.ofNameServers(call);
-        servers.each(address -> call.admin().nameServers().put(address, Topics.ORDER_NAMESPACE, topic, order));
+        servers.each(
+                address ->
+                        call.admin()
+                                .nameServers()
+                                .put(address, Topics.ORDER_NAMESPACE, topic, order));
         servers.finish(call, json -> json.member("orderConf", order).member("topic", topic));
         call.line("update orderConf success. topic=[" + topic + "], orderConf=[" + order + "]");
     }
 
     private static void delete(Invocation call, String topic) {
         Targets servers = Targets.ofNameServers(call);
-        servers.each(address -> call.admin().nameServers().delete(address, Topics.ORDER_NAMESPACE, topic));
+        servers.each(
+                address ->
+                        call.admin().nameServers().delete(address, Topics.ORDER_NAMESPACE, topic));
         servers.finish(call, json -> json.member("topic", topic));
         call.line("delete orderConf success. topic=[" + topic + "]");
     }

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MetadataFileTest {
-    private static final String LIST = """
+    private static final String LIST =
+            """
             [
               {"topicName": "orders", "readQueueNums": 4, "writeQueueNums": 2, "attributes": {"+message.type": "FIFO"}},
               {"topicName": "refunds", "perm": 4}
@@ -36,16 +37,23 @@ class MetadataFileTest {
         String windows = "\uFEFF" + LIST.replace("\n", "\r\n");
 
         assertEquals(2, plain.topics().get("orders").writeQueueNums());
-        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+        for (Charset charset :
+                List.of(
+                        StandardCharsets.UTF_8,
+                        StandardCharsets.UTF_16LE,
+                        StandardCharsets.UTF_16BE)) {
             assertEquals(plain, file(windows.getBytes(charset)).topicList());
         }
     }
 
     @Test
     void namesTheEntryAndTheMistake() throws IOException {
-        assertProblem("entry 1 ('orders') has 'readQueueNum'; did you mean 'readQueueNums'?", LIST.replace("readQueueNums", "readQueueNum"));
+        assertProblem(
+                "entry 1 ('orders') has 'readQueueNum'; did you mean 'readQueueNums'?",
+                LIST.replace("readQueueNums", "readQueueNum"));
         assertProblem("entry 2 ('refunds'): perm 44", LIST.replace("\"perm\": 4", "\"perm\": 44"));
-        assertProblem("entry 2 ('orders'): the topic is there twice", LIST.replace("refunds", "orders"));
+        assertProblem(
+                "entry 2 ('orders'): the topic is there twice", LIST.replace("refunds", "orders"));
         assertProblem("illegal characters", LIST.replace("refunds", "re funds"));
         assertProblem("must be from 1", LIST.replace(": 2,", ": 0,"));
         assertProblem("near line 3", LIST.replace("\"perm\": 4", "\"perm\": ?"));
@@ -56,14 +64,19 @@ class MetadataFileTest {
 
     @Test
     void refusesARetryPolicyThatWouldSilentlyBeTheDefault() throws IOException {
-        MetadataFile file = file("[{\"groupName\": \"g\", \"groupRetryPolicy\": {\"type\": \"exponential\"}}]");
+        MetadataFile file =
+                file("[{\"groupName\": \"g\", \"groupRetryPolicy\": {\"type\": \"exponential\"}}]");
 
-        assertTrue(assertThrows(CommandFailed.class, file::groupList).getMessage().contains("must be CUSTOMIZED or EXPONENTIAL"));
+        assertTrue(
+                assertThrows(CommandFailed.class, file::groupList)
+                        .getMessage()
+                        .contains("must be CUSTOMIZED or EXPONENTIAL"));
     }
 
     @Test
     void warnsOnceOfAMemberThatItIgnores() throws IOException {
-        file("[{\"topicName\": \"a\", \"comment\": \"x\"}, {\"topicName\": \"b\", \"comment\": \"y\"}]").topicList();
+        file("[{\"topicName\": \"a\", \"comment\": \"x\"}, {\"topicName\": \"b\", \"comment\": \"y\"}]")
+                .topicList();
 
         assertEquals(1, warnings.size(), warnings.toString());
         assertTrue(warnings.get(0).contains("'comment'"), warnings.get(0));
@@ -72,7 +85,10 @@ class MetadataFileTest {
     @Test
     void refusesAFileThatIsCutOffAnywhere() throws IOException {
         for (int length = 0; length < LIST.strip().length(); length++) {
-            assertThrows(CommandFailed.class, file(LIST.substring(0, length))::topicList, "length " + length);
+            assertThrows(
+                    CommandFailed.class,
+                    file(LIST.substring(0, length))::topicList,
+                    "length " + length);
         }
     }
 
@@ -84,10 +100,12 @@ class MetadataFileTest {
         String characters = "[]{}\",:\\'-.0e tn/";
         for (int round = 0; round < 300; round++) {
             char[] text = LIST.toCharArray();
-            text[random.nextInt(text.length)] = characters.charAt(random.nextInt(characters.length()));
+            text[random.nextInt(text.length)] =
+                    characters.charAt(random.nextInt(characters.length()));
             try {
                 for (TopicConfig topic : file(new String(text)).topicList().topics().values()) {
-                    assertEquals(Optional.empty(), TopicName.problem(topic.topicName()), "seed " + seed);
+                    assertEquals(
+                            Optional.empty(), TopicName.problem(topic.topicName()), "seed " + seed);
                 }
             } catch (CommandFailed e) {
                 assertTrue(e.getMessage().contains("list.json"), "seed " + seed);
@@ -105,6 +123,7 @@ class MetadataFileTest {
     }
 
     private MetadataFile file(byte[] bytes) throws IOException {
-        return new MetadataFile(Files.write(folder.resolve("list.json"), bytes).toString(), warnings::add);
+        return new MetadataFile(
+                Files.write(folder.resolve("list.json"), bytes).toString(), warnings::add);
     }
 }

@@ -71,7 +71,8 @@ class ControllerMembersIT {
     }
 
     private static void assertSettingsChange(ServerProcess controller) {
-        CommandLineRun update = mqadmin(controller, "updateControllerConfig -k enableElectUncleanMaster -v true");
+        CommandLineRun update =
+                mqadmin(controller, "updateControllerConfig -k enableElectUncleanMaster -v true");
         assertEquals(0, update.exitCode(), update.err());
         String shown = mqadmin(controller, "getControllerConfig").out();
         assertTrue(shown.matches("(?s).*enableElectUncleanMaster += +true.*"), shown);

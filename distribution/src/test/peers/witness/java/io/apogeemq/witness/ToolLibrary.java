@@ -17,7 +17,9 @@ final class ToolLibrary {
         consumer.setNamesrvAddr(nameServers);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.subscribe(topic, "*");
-        consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> ConsumeConcurrentlyStatus.CONSUME_SUCCESS);
+        consumer.registerMessageListener(
+                (MessageListenerConcurrently)
+                        (messages, context) -> ConsumeConcurrentlyStatus.CONSUME_SUCCESS);
         consumer.start();
     }
 
@@ -29,12 +31,27 @@ final class ToolLibrary {
         admin.start();
         try {
             for (var span : admin.queryConsumeTimeSpan(topic, group)) {
-                Witness.say(String.format("span %s %d min=%d max=%d consumed=%d waiting=%b",
-                        span.getMessageQueue().getBrokerName(), span.getMessageQueue().getQueueId(),
-                        span.getMinTimeStamp(), span.getMaxTimeStamp(), span.getConsumeTimeStamp(), span.getDelayTime() > 0));
+                Witness.say(
+                        String.format(
+                                "span %s %d min=%d max=%d consumed=%d waiting=%b",
+                                span.getMessageQueue().getBrokerName(),
+                                span.getMessageQueue().getQueueId(),
+                                span.getMinTimeStamp(),
+                                span.getMaxTimeStamp(),
+                                span.getConsumeTimeStamp(),
+                                span.getDelayTime() > 0));
             }
             for (var offsets : admin.getConsumeStatus(topic, group, "").values()) {
-                new TreeMap<>(offsets).forEach((queue, offset) -> Witness.say("offset " + queue.getBrokerName() + " " + queue.getQueueId() + " " + offset));
+                new TreeMap<>(offsets)
+                        .forEach(
+                                (queue, offset) ->
+                                        Witness.say(
+                                                "offset "
+                                                        + queue.getBrokerName()
+                                                        + " "
+                                                        + queue.getQueueId()
+                                                        + " "
+                                                        + offset));
             }
         } finally {
             admin.shutdown();

@@ -16,8 +16,13 @@ import java.util.Optional;
  * @param subscription of the requested group, if it is online
  * @param filterNote why there is no subscription; may be empty
  */
-public record ConsumeQueueEntries(long minOffset, long maxOffset, List<Entry> entries,
-        Optional<SubscriptionData> subscription, String filterNote) implements JsonBody {
+public record ConsumeQueueEntries(
+        long minOffset,
+        long maxOffset,
+        List<Entry> entries,
+        Optional<SubscriptionData> subscription,
+        String filterNote)
+        implements JsonBody {
 
     /** Maximum number of entries that a request may ask for. */
     public static final int MAX_ENTRIES = 10_000;
@@ -32,18 +37,28 @@ public record ConsumeQueueEntries(long minOffset, long maxOffset, List<Entry> en
      * @param matches whether the group's tag filter accepts it
      * @param note what is special about it; usually empty
      */
-    public record Entry(long physicalOffset, int recordBytes, long tagsCode, boolean matches, String note) implements JsonBody {
+    public record Entry(
+            long physicalOffset, int recordBytes, long tagsCode, boolean matches, String note)
+            implements JsonBody {
 
         static Entry read(JsonObject in) {
-            return new Entry(in.requireLong("physicOffset"), in.requireInt("physicSize"), in.longOr("tagsCode", 0),
-                    in.booleanOr("eval", false), in.stringOr("msg", ""));
+            return new Entry(
+                    in.requireLong("physicOffset"),
+                    in.requireInt("physicSize"),
+                    in.longOr("tagsCode", 0),
+                    in.booleanOr("eval", false),
+                    in.stringOr("msg", ""));
         }
 
         @Override
         public void write(JsonOut out) {
-            out.beginObject().member("eval", matches).memberUnlessEmpty("msg", note)
-                    .member("physicOffset", physicalOffset).member("physicSize", recordBytes)
-                    .member("tagsCode", tagsCode).endObject();
+            out.beginObject()
+                    .member("eval", matches)
+                    .memberUnlessEmpty("msg", note)
+                    .member("physicOffset", physicalOffset)
+                    .member("physicSize", recordBytes)
+                    .member("tagsCode", tagsCode)
+                    .endObject();
         }
     }
 
@@ -61,8 +76,10 @@ public record ConsumeQueueEntries(long minOffset, long maxOffset, List<Entry> en
 
     @Override
     public void write(JsonOut out) {
-        out.beginObject().memberUnlessEmpty("filterData", filterNote)
-                .member("maxQueueIndex", maxOffset).member("minQueueIndex", minOffset)
+        out.beginObject()
+                .memberUnlessEmpty("filterData", filterNote)
+                .member("maxQueueIndex", maxOffset)
+                .member("minQueueIndex", minOffset)
                 .objects("queueData", entries);
         subscription.ifPresent(data -> out.member("subscriptionData", data));
         out.endObject();

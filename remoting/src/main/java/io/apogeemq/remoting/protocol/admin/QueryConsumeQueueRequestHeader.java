@@ -13,7 +13,8 @@ import java.util.Objects;
  *
  * @param consumerGroup the group whose filter is tried on each entry; empty: none
  */
-public record QueryConsumeQueueRequestHeader(String topic, int queueId, long index, int count, String consumerGroup)
+public record QueryConsumeQueueRequestHeader(
+        String topic, int queueId, long index, int count, String consumerGroup)
         implements CommandHeader {
 
     public QueryConsumeQueueRequestHeader {
@@ -22,8 +23,12 @@ public record QueryConsumeQueueRequestHeader(String topic, int queueId, long ind
     }
 
     public static QueryConsumeQueueRequestHeader read(HeaderFields in) {
-        return new QueryConsumeQueueRequestHeader(in.requireString("topic"), in.requireInt("queueId"),
-                in.requireLong("index"), in.requireInt("count"), in.stringOr("consumerGroup", ""));
+        return new QueryConsumeQueueRequestHeader(
+                in.requireString("topic"),
+                in.requireInt("queueId"),
+                in.requireLong("index"),
+                in.requireInt("count"),
+                in.stringOr("consumerGroup", ""));
     }
 
     @Override

@@ -10,7 +10,8 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-admin, "Others".
  */
-public record QueryConsumeTimeSpanRequestHeader(String topic, String group) implements CommandHeader {
+public record QueryConsumeTimeSpanRequestHeader(String topic, String group)
+        implements CommandHeader {
 
     public QueryConsumeTimeSpanRequestHeader {
         Objects.requireNonNull(topic, "topic");
@@ -18,7 +19,8 @@ public record QueryConsumeTimeSpanRequestHeader(String topic, String group) impl
     }
 
     public static QueryConsumeTimeSpanRequestHeader read(HeaderFields in) {
-        return new QueryConsumeTimeSpanRequestHeader(in.requireString("topic"), in.requireString("group"));
+        return new QueryConsumeTimeSpanRequestHeader(
+                in.requireString("topic"), in.requireString("group"));
     }
 
     @Override

@@ -14,7 +14,12 @@ import java.util.List;
  *
  * @param delayMillis age of the first message that the group has not consumed; 0 if there is none
  */
-public record QueueTimeSpan(MessageQueue queue, long minTimestamp, long maxTimestamp, long consumeTimestamp, long delayMillis)
+public record QueueTimeSpan(
+        MessageQueue queue,
+        long minTimestamp,
+        long maxTimestamp,
+        long consumeTimestamp,
+        long delayMillis)
         implements JsonBody {
 
     /** The body of the reply. */
