@@ -66,6 +66,7 @@ public final class BoundedExecutor implements Workers {
     }
 
     /** Number of queued tasks, for metrics. */
+    @Override
     public int queued() {
         return pool.getQueue().size();
     }

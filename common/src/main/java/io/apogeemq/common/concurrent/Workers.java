@@ -7,6 +7,11 @@ public interface Workers extends Executor, AutoCloseable {
     /** Returns false if the task was rejected. */
     boolean tryExecute(Runnable task);
 
+    /** Number of tasks that wait for a thread; 0 for workers that don't count them. */
+    default int queued() {
+        return 0;
+    }
+
     /** Rejects new tasks, and waits for the others. */
     @Override
     void close();
