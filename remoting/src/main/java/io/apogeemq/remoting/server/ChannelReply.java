@@ -2,6 +2,7 @@ package io.apogeemq.remoting.server;
 
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.command.SerializeType;
+import io.apogeemq.remoting.server.RequestTimes.Result;
 import io.apogeemq.remoting.transport.ChannelConnection;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.remoting.transport.FrameMemory;
@@ -51,6 +52,13 @@ final class ChannelReply implements Reply {
     private final boolean wanted;
     private volatile int state;
 
+    // written by the io thread, before it passes the reply on
+    private RequestTimes times; // null: not timed
+    private ReadTimer timer;
+    private long startNanos;
+    private boolean isSupported;
+    private boolean isLongPolling;
+
     ChannelReply(RemotingCommand request, ChannelConnection connection, AtomicInteger inFlight) {
         this.connection = connection;
         this.inFlight = inFlight;
@@ -58,6 +66,18 @@ final class ChannelReply implements Reply {
         this.opaque = request.opaque();
         this.encoding = request.encoding();
         this.wanted = !request.isOneway();
+    }
+
+    void time(RequestTimes into, ReadTimer ofThread, boolean hasProcessor) {
+        times = into;
+        timer = ofThread;
+        startNanos = ofThread.begin(into);
+        isSupported = hasProcessor;
+    }
+
+    @Override
+    public void markLongPolling() {
+        isLongPolling = true;
     }
 
     @Override
@@ -75,12 +95,24 @@ final class ChannelReply implements Reply {
             inFlight.decrementAndGet();
             connection.deferredReplies().decrementAndGet();
         }
+        if (times != null) {
+            timer.answered(times, kind(response, before == DEFERRED), startNanos);
+        }
         if (!wanted) {
             response.release();
             return;
         }
         response.answer(opaque, encoding);
         connection.send(response);
+    }
+
+    private long kind(RemotingCommand response, boolean wasDeferred) {
+        Result result = wasDeferred && !connection.isOpen() ? Result.CANCELLED : Result.SUCCESS;
+        return RequestTimes.kind(
+                isSupported ? code : RequestTimes.UNSUPPORTED,
+                response.code(),
+                wanted ? result : Result.ONEWAY,
+                isLongPolling);
     }
 
     @Override

@@ -12,8 +12,10 @@ public final class ProcessorTable {
 
     private final IntObjectMap<Route> routes;
     private final Runnable publish;
+    private final RequestTimes times;
 
-    private ProcessorTable(IntObjectMap<Route> routes, Runnable publish) {
+    private ProcessorTable(IntObjectMap<Route> routes, Runnable publish, RequestTimes times) {
+        this.times = times;
         this.routes = routes;
         this.publish = publish;
     }
@@ -33,6 +35,11 @@ public final class ProcessorTable {
         publish.run();
     }
 
+    /** Where requests are timed, or null. */
+    RequestTimes times() {
+        return times;
+    }
+
     /** A processor and its executor; null for the io thread. */
     public record Route(RequestProcessor processor, Executor executor) {}
 
@@ -40,6 +47,7 @@ public final class ProcessorTable {
     public static final class Builder {
         private final IntObjectMap<Route> routes = new IntObjectHashMap<>();
         private Runnable publish = () -> {};
+        private RequestTimes times;
 
         private Builder() {}
 
@@ -50,6 +58,12 @@ public final class ProcessorTable {
          */
         public Builder beforeAnswers(Runnable publish) {
             this.publish = Objects.requireNonNull(publish, "publish");
+            return this;
+        }
+
+        /** Records how long requests take. */
+        public Builder timedIn(RequestTimes times) {
+            this.times = Objects.requireNonNull(times, "times");
             return this;
         }
 
@@ -74,7 +88,7 @@ public final class ProcessorTable {
         public ProcessorTable build() {
             IntObjectMap<Route> copy = new IntObjectHashMap<>(Math.max(8, routes.size() * 2));
             copy.putAll(routes);
-            return new ProcessorTable(copy, publish);
+            return new ProcessorTable(copy, publish, times);
         }
 
         private Builder put(int requestCode, Route route) {

@@ -25,6 +25,9 @@ public interface Reply {
      */
     boolean handOver(RemotingCommand request, Executor executor, RequestProcessor next);
 
+    /** Notes that the request waits for an event, so that its time says nothing about the server. */
+    default void markLongPolling() {}
+
     /** False for a one-way request: answers are dropped. */
     boolean isWanted();
 

@@ -27,6 +27,7 @@ public final class RequestDispatcher implements RequestReceiver {
     private final InFlightLimits limits;
 
     private final AtomicInteger inFlight = new AtomicInteger();
+    private final ThreadLocal<ReadTimer> timers = ThreadLocal.withInitial(ReadTimer::new);
     private volatile ProcessorTable processors;
     private volatile ConnectionListener listener;
     private volatile boolean draining;
@@ -62,18 +63,30 @@ public final class RequestDispatcher implements RequestReceiver {
 
     @Override
     public void onClose(ChannelConnection connection) {
+        endRead(); // if the connection has failed within one
         listener.onClose(connection);
     }
 
     @Override
     public void publish() {
         processors.publish();
+        endRead();
+    }
+
+    private void endRead() {
+        if (processors.times() != null) {
+            timers.get().end();
+        }
     }
 
     @Override
     public void onRequest(RemotingCommand request, ChannelConnection connection) {
         ChannelReply reply = new ChannelReply(request, connection, inFlight);
-        Route route = processors.route(request.code());
+        ProcessorTable table = processors;
+        Route route = table.route(request.code());
+        if (table.times() != null) {
+            reply.time(table.times(), timers.get(), route != null);
+        }
         if (route == null) {
             reply.fail(
                     ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
