@@ -2,6 +2,7 @@ package io.apogeemq.store;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.FailingTasks;
+import io.apogeemq.common.concurrent.Histogram;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.common.concurrent.OffsetWatermark;
 import io.apogeemq.common.io.DurableFiles;
@@ -421,6 +422,11 @@ public final class MessageStore
 
     public FlushBacklog flushBacklog() {
         return parts.pipeline.flushThread;
+    }
+
+    /** How long the flushes of the log took, in nanoseconds. */
+    public Histogram.Snapshot flushTimes() {
+        return parts.pipeline.flushThread.times();
     }
 
     public StoreState state() {

@@ -1,13 +1,14 @@
 package io.apogeemq.store.flush;
 
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Histogram;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.common.concurrent.OffsetWatermark;
 import io.apogeemq.store.append.WriteGate;
 import io.apogeemq.store.commitlog.CommitLog;
 import java.io.IOException;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.LongStream;
 
 /**
  * Flushes the log and advances the <em>flushed</em> watermark, which releases waiting producers.
@@ -27,6 +28,10 @@ public final class FlushThread implements FlushBacklog, AutoCloseable {
 
     private static final long MAX_STEP_BYTES = 32 << 20;
     private static final long STEP_NANOS = 250_000_000;
+    private static final long[] BOUNDS_NANOS =
+            LongStream.of(1, 2, 5, 10, 50, 100, 500, 1_000, 5_000, 10_000, 50_000, 100_000)
+                    .map(tenthsOfMillis -> tenthsOfMillis * 100_000)
+                    .toArray();
 
     private final CommitLog commitLog;
     private final FlushConfig config;
@@ -35,8 +40,7 @@ public final class FlushThread implements FlushBacklog, AutoCloseable {
     private final Listener listener;
     private final Clock clock;
     private final Loop thread;
-    private final LongAdder forces = new LongAdder();
-    private final LongAdder forceNanos = new LongAdder();
+    private final Histogram forceNanos = new Histogram(BOUNDS_NANOS);
 
     private volatile boolean isHurried;
     private volatile long forcedOffset; // written by: flush
@@ -137,8 +141,7 @@ public final class FlushThread implements FlushBacklog, AutoCloseable {
             fail(e);
             return false;
         }
-        forceNanos.add(clock.nanoTime() - start);
-        forces.increment();
+        forceNanos.record(clock.nanoTime() - start);
         flushed.advance(written);
         listener.flushed();
         return true;
@@ -170,11 +173,16 @@ public final class FlushThread implements FlushBacklog, AutoCloseable {
     }
 
     public long forces() {
-        return forces.sum();
+        return times().count();
     }
 
     public long forceNanos() {
-        return forceNanos.sum();
+        return times().sum();
+    }
+
+    /** How long the flushes took, in nanoseconds. */
+    public Histogram.Snapshot times() {
+        return forceNanos.snapshot();
     }
 
     /** Flushes the rest, unless a flush has failed before. */
