@@ -14,6 +14,7 @@ import io.apogeemq.broker.failover.Stall;
 import io.apogeemq.broker.metrics.BrokerMetrics;
 import io.apogeemq.broker.replication.MemberStore;
 import io.apogeemq.broker.replication.StoreChanges;
+import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.common.concurrent.FailingTasks;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.config.ConfigValues;
@@ -75,6 +76,7 @@ public final class BrokerServer implements AutoCloseable {
     private final Leadership byConfiguration;
     private final Optional<Elected> elected;
     private final Loop roleThread;
+    private final BrokerStats counters;
     private final BrokerMetrics metrics;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile Role wanted; // null until an elected broker knows its role
@@ -110,7 +112,12 @@ public final class BrokerServer implements AutoCloseable {
         this.byConfiguration = Leadership.CONFIGURED.telling(store::markReplicated);
         this.elected = config.failover().map(failover -> new Elected(failover, files));
         this.roleThread = machine.loop("role", this::turn, this::roleThreadFailed);
-        this.metrics = new BrokerMetrics(config.identity());
+        this.counters = new BrokerStats(config.identity().clusterName(), machine.clock());
+        this.metrics =
+                new BrokerMetrics(
+                        config.identity(),
+                        config.values(),
+                        () -> Optional.ofNullable(term).map(BrokerTerm::metrics));
         boolean done = false;
         try {
             open();
@@ -127,11 +134,13 @@ public final class BrokerServer implements AutoCloseable {
     }
 
     private void open() throws IOException {
+        long begin = machine.clock().nanoTime();
         if (elected.isEmpty() && config.isMaster()) {
             store.openAsMaster();
         } else {
             store.openAsSlave();
         }
+        metrics.recoveredIn(Duration.ofNanos(machine.clock().nanoTime() - begin));
         if (elected.isEmpty()) {
             wanted =
                     new Role(
@@ -150,6 +159,7 @@ public final class BrokerServer implements AutoCloseable {
                 new BrokerTerm(
                         inRole,
                         store,
+                        counters,
                         next.leadership(),
                         elected.map(Elected::election),
                         new Changes(),

@@ -20,6 +20,7 @@ import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.growth.GrowthFeature;
 import io.apogeemq.broker.lag.LagFeature;
 import io.apogeemq.broker.lock.LockFeature;
+import io.apogeemq.broker.metrics.MetricsFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.pull.PullFeature;
 import io.apogeemq.broker.query.QueryFeature;
@@ -36,6 +37,7 @@ import io.apogeemq.broker.send.ChangeAcks;
 import io.apogeemq.broker.send.SendFeature;
 import io.apogeemq.broker.send.SendFeature.Needs;
 import io.apogeemq.broker.state.StateFeature;
+import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.broker.transaction.TransactionFeature;
@@ -56,7 +58,6 @@ import java.util.function.Supplier;
 final class BrokerTerm implements ArrivalListener, AutoCloseable {
     private final FeatureHost host;
     private final StateFeature state;
-    private final StatsFeature stats;
     private final TopicFeature topics;
     private final GroupFeature groups;
     private final OffsetFeature offsets;
@@ -68,6 +69,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
     private final FollowerFeature follower;
     private final ClientPorts ports;
     private final RegistrationFeature registration;
+    private final MetricsFeature metrics;
     private volatile BrokerConfig config; // with the changes made at run time; written by: admin
 
     /**
@@ -83,6 +85,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
     BrokerTerm(
             BrokerConfig inRole,
             MemberStore store,
+            BrokerStats counters,
             Leadership leadership,
             Optional<Election> election,
             StoreChanges storeChanges,
@@ -105,7 +108,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             var changeAcks =
                     new ChangeAcks(host.store(), () -> replication().replicas(), host.scheduler());
             state = new StateFeature(host, changeAcks, before.map(it -> it.state));
-            stats = new StatsFeature(host, before.map(it -> it.stats));
+            var stats = new StatsFeature(host, counters);
             topics =
                     new TopicFeature(
                             host,
@@ -142,7 +145,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             var flow = new FlowFeature(host, state, topics, groups, stats);
             var sends =
                     new SendFeature(host, () -> config.send(), topics, groups, stats, flow, needs);
-            new RetryFeature(host, topics, groups, offsets, delays, sends, acks);
+            new RetryFeature(host, topics, groups, offsets, delays, sends, stats, acks);
             pulls =
                     new PullFeature(
                             host,
@@ -191,8 +194,8 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             // Administration
             new FailoverFeature(host, election);
             new BackupFeature(host, follower.tables());
-            new BrokerAdminFeature(host, stats, delays, follower, roles);
-            new LagFeature(host, topics, groups, offsets, stats, delays);
+            new BrokerAdminFeature(host, topics, stats, delays, follower, roles);
+            var lag = new LagFeature(host, topics, groups, offsets, stats, delays);
             new GroupAdminFeature(host, state, topics, groups, offsets, pulls, stats);
 
             // Clients come last and leave first. Nothing below declares a request.
@@ -207,6 +210,20 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             topics.configs(),
                             before.map(it -> it.registration));
             host.onStop("waiting pulls", pulls.longPolls()::close);
+            metrics =
+                    new MetricsFeature(
+                            host,
+                            new MetricsFeature.Sources(
+                                    counters,
+                                    topics.configs(),
+                                    groups,
+                                    lag,
+                                    delays,
+                                    transactions,
+                                    flow,
+                                    pulls,
+                                    follower,
+                                    registration));
         } catch (RuntimeException | Error e) {
             host.close();
             throw e;
@@ -241,6 +258,10 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
 
     void follow(Master current) {
         follower.followOnly(current);
+    }
+
+    MetricsFeature metrics() {
+        return metrics;
     }
 
     HaStatus haStatus() {

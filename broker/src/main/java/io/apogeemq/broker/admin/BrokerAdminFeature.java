@@ -15,6 +15,7 @@ import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.replication.FollowerFeature;
 import io.apogeemq.broker.stats.StatsFeature;
+import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.store.MessageStore;
 
 /** What administrators see and change of the broker itself: settings, role, statistics, store. */
@@ -22,6 +23,7 @@ public final class BrokerAdminFeature {
     /** @param roles takes a role that an operator sets */
     public BrokerAdminFeature(
             FeatureHost host,
+            TopicFeature topics,
             StatsFeature stats,
             DelayFeature delays,
             FollowerFeature follower,
@@ -33,7 +35,7 @@ public final class BrokerAdminFeature {
                         store, stats.counters(), delays.timers(), stats::statusRows, host.clock());
         var roleChange = new RoleChange(host.live(), follower::master, roles, host.machine());
         var broker = new BrokerAdmin(host.live(), runtime, roleChange);
-        var traffic = new StatsAdmin(stats.counters());
+        var traffic = new StatsAdmin(stats.counters(), topics.configs());
         var retention = new RetentionAdmin(store.retention());
         host.serve(GET_BROKER_RUNTIME_INFO, broker::runtimeInfo, ADMIN, ANY_ROLE);
         host.serve(GET_BROKER_CONFIG, broker::show, ADMIN, ANY_ROLE);

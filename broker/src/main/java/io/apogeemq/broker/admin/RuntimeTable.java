@@ -71,6 +71,7 @@ public final class RuntimeTable {
         SortedMap<String, String> rows = new TreeMap<>(declared.get());
         addIdentity(rows);
         addTraffic(rows);
+        rows.putAll(LatencyRows.of(stats.latencies()));
         addStore(rows);
         addDisk(rows);
         addQueues(rows);
@@ -128,6 +129,8 @@ public final class RuntimeTable {
         put(rows, "dispatchBehindBytes", now.dispatchLagBytes());
         put(rows, "dispatchMaxBuffer", 0);
         rows.put("remainHowManyDataToFlush", size(now.flushLagBytes()));
+        // What RocketMQ reports without a pool of write buffers.
+        put(rows, "remainTransientStoreBufferNumbs", Integer.MAX_VALUE);
         put(rows, "putMessageFailedTimes", now.refusedAppends());
         put(rows, "pageCacheLockTimeMills", 0);
         put(rows, "apogee.allocationWaits", now.allocationWaits());

@@ -3,6 +3,7 @@ package io.apogeemq.broker.admin;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.stats.BrokerStats;
+import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.BrokerStatsData;
@@ -17,15 +18,21 @@ import java.util.Optional;
  */
 public final class StatsAdmin {
     private final BrokerStats stats;
+    private final TopicConfigs topics;
 
-    public StatsAdmin(BrokerStats stats) {
+    public StatsAdmin(BrokerStats stats, TopicConfigs topics) {
+        this.topics = requireNonNull(topics, "topics");
         this.stats = requireNonNull(stats, "stats");
     }
 
     /** Handles the request. */
     public void view(RemotingCommand request, Reply reply) {
         var header = ViewBrokerStatsDataRequestHeader.read(request.fields());
-        Optional<BrokerStatsData> data = stats.view(header.statsName(), header.statsKey());
+        Optional<BrokerStatsData> data =
+                stats.view(
+                        header.statsName(),
+                        header.statsKey(),
+                        topic -> topics.find(topic).isPresent());
         if (data.isEmpty()) {
             reply.fail(
                     ResponseCode.SYSTEM_ERROR,

@@ -38,6 +38,8 @@ public final class DelayFeature {
         copiedProgress =
                 host.isMaster() ? Optional.empty() : Optional.of(new TimerProgress(host.store()));
 
+        timers().ifPresent(it -> topics.onDeleted(it.stats()::removeTopic));
+
         var recall = timers().map(it -> newRecall(it, acks.get(), send));
         var admin =
                 timers().map(it -> new TimerAdmin(host.store(), it, host.identity().brokerName()));

@@ -218,6 +218,9 @@ final class TimerMessages {
         boolean isDone = isDone(withTimes(copy.get(), now), copy.get());
         if (isDone) {
             stats.delivered(now - dueMillis);
+            if (receipt.isStored()) {
+                stats.stored(copy.get().topic());
+            }
         }
         return isDone;
     }

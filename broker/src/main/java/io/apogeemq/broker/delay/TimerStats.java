@@ -3,6 +3,10 @@ package io.apogeemq.broker.delay;
 import io.apogeemq.broker.stats.RecentRate;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.store.timer.TimerStore;
+import java.util.Collections;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Rates and delays of the timers, for the status of the broker.
@@ -14,7 +18,11 @@ public final class TimerStats {
     private final Lateness lateness = new Lateness();
     private final RecentRate takenIn;
     private final RecentRate delivered;
+    private final Map<String, Counts> byTopic = new ConcurrentHashMap<>();
     private volatile long nextSecond = TimerStore.NONE;
+
+    /** The timers of one topic. */
+    public record Counts(AtomicLong takenIn, AtomicLong delivered) {}
 
     TimerStats(Clock clock) {
         this.clock = clock;
@@ -24,6 +32,31 @@ public final class TimerStats {
 
     void takenIn() {
         takenIn.count();
+    }
+
+    /** A timer is taken in for the first time. */
+    void accepted(String topic) {
+        countsOf(topic).takenIn.incrementAndGet();
+    }
+
+    private Counts countsOf(String topic) {
+        return byTopic.computeIfAbsent(
+                topic, any -> new Counts(new AtomicLong(), new AtomicLong()));
+    }
+
+    /** Forgets a deleted topic. Any thread. */
+    void removeTopic(String topic) {
+        byTopic.remove(topic);
+    }
+
+    /** A live view. */
+    public Map<String, Counts> byTopic() {
+        return Collections.unmodifiableMap(byTopic);
+    }
+
+    /** A timer's message is stored in its topic. */
+    void stored(String topic) {
+        countsOf(topic).delivered.incrementAndGet();
     }
 
     void delivered(long lateMillis) {

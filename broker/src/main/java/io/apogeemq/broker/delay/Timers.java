@@ -277,6 +277,11 @@ public final class Timers implements TimedWork, AutoCloseable {
                 record.recordBytes(),
                 topic.hashCode());
         stats.takenIn();
+        if (!isRecall
+                && carried.isEmpty()
+                && record.property(PropertyKeys.TIMER_ROLL_TIMES).isEmpty()) {
+            stats.accepted(topic);
+        }
         if (isRecall) {
             CompletableFuture<Boolean> waiting =
                     recalls.remove(record.property(PropertyKeys.UNIQUE_KEY));

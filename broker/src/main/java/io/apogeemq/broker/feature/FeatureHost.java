@@ -14,6 +14,7 @@ import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageStore;
 import java.nio.file.Path;
@@ -157,6 +158,11 @@ public final class FeatureHost implements AutoCloseable {
         } else {
             requests.on(code, handler.orElseThrow(), admin);
         }
+    }
+
+    /** Declares where the times of all requests are recorded. */
+    public void timeRequests(RequestTimes times) {
+        requests.timedIn(times);
     }
 
     private boolean isAmong(Roles roles) {

@@ -30,6 +30,8 @@ public final class FlowFeature {
     private final StatsFeature stats;
     private final TopicGates gates;
     private final ReadQuotas reads;
+    private final WaitingSends waiting =
+            new WaitingSends(Math.min(MAX_WAITING_BYTES, KeptRequest.budgetBytes()));
     private volatile long maxWaitNanos; // written by: admin
 
     public FlowFeature(
@@ -73,7 +75,6 @@ public final class FlowFeature {
                         maxUnflushedBytes(),
                         host.scheduler(),
                         host.clock());
-        var waiting = new WaitingSends(Math.min(MAX_WAITING_BYTES, KeptRequest.budgetBytes()));
         var shared =
                 new SendLane.Shared(
                         sends,
@@ -91,6 +92,11 @@ public final class FlowFeature {
         stats.addStatusRows(waiting::status);
         stats.addStatusRows(() -> status(room));
         return admission;
+    }
+
+    /** Number of sends that wait. */
+    public int waitingSends() {
+        return waiting.count();
     }
 
     public ReadQuotas reads() {

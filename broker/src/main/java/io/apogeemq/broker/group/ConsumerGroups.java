@@ -64,6 +64,11 @@ public final class ConsumerGroups {
         return found == null ? ConsumerGroup.EMPTY : found;
     }
 
+    /** The groups with connected members. */
+    public List<ConsumerGroup> all() {
+        return List.copyOf(groups.values());
+    }
+
     /** The groups subscribed to a topic. */
     public SortedSet<String> groupsSubscribedTo(String topic) {
         SortedSet<String> names = new TreeSet<>();

@@ -23,6 +23,7 @@ import io.apogeemq.remoting.server.RequestRefused;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -211,6 +212,11 @@ public final class GroupConfigs implements StateTable {
     /** All groups with the version of the table. */
     public SubscriptionGroupTable table() {
         return new SubscriptionGroupTable(version, new TreeMap<>(groups), forbidden);
+    }
+
+    /** The names of all groups: a live view. */
+    public Set<String> names() {
+        return Collections.unmodifiableSet(groups.keySet());
     }
 
     /** The version of the table. */

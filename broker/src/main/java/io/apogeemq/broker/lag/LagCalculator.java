@@ -93,13 +93,14 @@ final class LagCalculator {
     private QueueLag queue(String group, String topic, int queueId, boolean isOnline) {
         var at = QueueStanding.of(offsets, store, group, topic, queueId);
         long next = at.next();
+        long pulled = pulled(at, group, topic, queueId);
         var progress =
                 new QueueProgress(
                         at.end(),
                         next,
                         Math.max(0, store.storeTimestamp(topic, queueId, next - 1)),
-                        Math.max(next, at.within(offsets.pulled(group, topic, queueId))));
-        long inFlight = isOnline ? Lag.of(progress).inFlight() : 0; // else they come again
+                        pulled);
+        long inFlight = inFlight(at, pulled, isOnline);
         OptionalLong age = next == at.end() ? OptionalLong.of(0) : age(topic, queueId, next);
         return new QueueLag(
                 queueId,
@@ -113,6 +114,87 @@ final class LagCalculator {
                         age,
                         UNKNOWN,
                         UNKNOWN));
+    }
+
+    private long pulled(QueueStanding at, String group, String topic, int queueId) {
+        return Math.max(at.next(), at.within(offsets.pulled(group, topic, queueId)));
+    }
+
+    /** What a group without members has pulled comes again. */
+    private static long inFlight(QueueStanding at, long pulled, boolean isOnline) {
+        return isOnline ? pulled - at.next() : 0;
+    }
+
+    /**
+     * The backlogs of all groups that exist and keep their offsets here. Reads no file for a queue
+     * that is consumed.
+     */
+    List<Backlog> backlogs(boolean byQueue) {
+        retries.ifPresent(WaitingRetries::refresh);
+        List<Backlog> all = new ArrayList<>();
+        for (String group : groups.names()) {
+            ConsumerGroup members = consumers.find(group);
+            if (members.isBroadcasting()) {
+                continue;
+            }
+            SortedSet<String> consumed = topicsOf(group);
+            String retryTopic = GroupName.retryTopic(group);
+            boolean hasRetried =
+                    !consumed.add(retryTopic); // retries wait before there is an offset
+            for (String topic : consumed) {
+                boolean isRetry = topic.equals(retryTopic);
+                long waiting = isRetry ? waitingIn(topic) : 0;
+                topics.find(topic)
+                        .map(it -> backlog(group, it, members.hasMembers(), waiting, byQueue))
+                        .filter(it -> !isRetry || hasRetried || it.messages() > 0)
+                        .ifPresent(all::add);
+            }
+        }
+        return all;
+    }
+
+    private long waitingIn(String retryTopic) {
+        return retries.isPresent() ? retries.get().count(retryTopic).orElse(0) : 0;
+    }
+
+    private Backlog backlog(
+            String group, TopicConfig config, boolean isOnline, long waiting, boolean byQueue) {
+        String topic = config.topicName();
+        long ready = 0;
+        long inFlight = 0;
+        long lost = 0;
+        long oldest = 0;
+        long oldestReady = 0;
+        List<Long> behind = byQueue ? new ArrayList<>() : List.of();
+        for (int queueId = 0; queueId < config.readQueueNums(); queueId++) {
+            var at = QueueStanding.of(offsets, store, group, topic, queueId);
+            long flying = inFlight(at, pulled(at, group, topic, queueId), isOnline);
+            long firstReady = at.next() + flying;
+            long age = at.next() < at.end() ? age(topic, queueId, at.next()).orElse(0) : 0;
+            if (firstReady < at.end()) {
+                long readyAge = flying == 0 ? age : age(topic, queueId, firstReady).orElse(0);
+                oldestReady = Math.max(oldestReady, readyAge);
+            }
+            oldest = Math.max(oldest, age);
+            ready += at.end() - firstReady;
+            inFlight += flying;
+            lost += lost(at, topic, queueId);
+            if (byQueue) {
+                behind.add(at.end() - at.next());
+            }
+        }
+        long unreadable = unreadable(group, config);
+        return new Backlog(
+                group,
+                topic,
+                ready,
+                inFlight,
+                waiting,
+                lost,
+                unreadable,
+                oldest,
+                oldestReady,
+                behind);
     }
 
     private OptionalLong age(String topic, int queueId, long queueOffset) {

@@ -14,13 +14,19 @@ import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 
 /** Tells how far groups are behind. */
 public final class LagFeature {
     private static final Duration COUNT_INTERVAL = Duration.ofSeconds(1);
+
+    private final LagCalculator calculator;
 
     public LagFeature(
             FeatureHost host,
@@ -34,7 +40,7 @@ public final class LagFeature {
                         () -> new WaitingRetries(host.store(), delays.deliveries(), host.clock()));
         retries.ifPresent(it -> countWhileWatched(host, it));
 
-        var calculator =
+        calculator =
                 new LagCalculator(
                         host,
                         topics.configs(),
@@ -59,6 +65,16 @@ public final class LagFeature {
                 new GroupSummaryRequests(
                         calculator, groups, topics.configs(), host.store(), stats.counters());
         host.serve(LIST_GROUP_SUMMARIES, summaries::list, ADMIN, ANY_ROLE);
+    }
+
+    /** The backlogs of all groups; may wait for the disk. */
+    public List<Backlog> backlogs(boolean byQueue) {
+        return calculator.backlogs(byQueue);
+    }
+
+    /** Begins a reading of the lag by group and topic, for one thread that may block on the disk. */
+    public BiFunction<String, TopicConfig, TopicLag> reading() {
+        return calculator.read()::of;
     }
 
     private static void countWhileWatched(FeatureHost host, WaitingRetries retries) {

@@ -305,7 +305,13 @@ public final class ConsumerOffsets {
     }
 
     private static boolean isEmpty(TopicPositions positions) {
-        return cells(positions, position -> true).isEmpty();
+        for (int queueId = 0; queueId < positions.size(); queueId++) {
+            QueuePosition position = positions.find(queueId);
+            if (position != null && position.committed() >= 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static List<OffsetRow.Cell> cells(

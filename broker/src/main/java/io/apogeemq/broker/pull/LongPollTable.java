@@ -139,6 +139,7 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
             parkedCount.decrementAndGet();
             return ParkResult.FULL;
         }
+        pull.reply().markLongPolling();
         ParkedPull parked = new ParkedPull(pull, list, continuation, isOver);
         byConnection.computeIfAbsent(connection, any -> new HashSet<>()).add(parked);
         parked.expireBy(

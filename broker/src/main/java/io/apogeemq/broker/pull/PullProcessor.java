@@ -154,6 +154,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     /** Answers that there is nothing new; after a pause, since clients ask again at once. */
     private void putOff(Pull pull) {
         ReadResult nothing = nothingNew(pull);
+        pull.reply().markLongPolling();
         pull.reply()
                 .connection()
                 .ioThread()
@@ -356,6 +357,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
 
     /** Old messages come from the disk here, so a slave may as well read them from its own. */
     private void answerCold(Pull pull, ReadResult.Found found) {
+        stats.readCold();
         touchPages(found);
         SubscriptionGroupConfig group =
                 slavesRead.getAsBoolean() ? groups.findOrNull(pull.header().consumerGroup()) : null;

@@ -10,6 +10,7 @@ import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.broker.send.SendFeature;
+import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import java.util.function.Supplier;
 
@@ -23,6 +24,7 @@ public final class RetryFeature {
             OffsetFeature offsets,
             DelayFeature delays,
             SendFeature sends,
+            StatsFeature stats,
             Supplier<AckPolicy> acks) {
         var sendBack =
                 host.onMaster(
@@ -36,6 +38,7 @@ public final class RetryFeature {
                                         offsets.committed(),
                                         host.live(),
                                         acks.get().withinClientPatience(),
+                                        stats.counters(),
                                         host.coldRead(),
                                         host.clock()));
         host.serve(CONSUMER_SEND_MSG_BACK, sendBack, IO, MASTER);

@@ -9,6 +9,7 @@ import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.RetryRules;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.send.AckPolicy;
+import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.group.GroupName;
@@ -51,6 +52,7 @@ public final class SendBackProcessor implements RequestProcessor {
     private final ConsumerOffsets offsets;
     private final LiveConfig live;
     private final AckPolicy ackPolicy;
+    private final BrokerStats stats;
     private final Executor slow;
     private final Clock clock;
 
@@ -66,6 +68,7 @@ public final class SendBackProcessor implements RequestProcessor {
             ConsumerOffsets offsets,
             LiveConfig live,
             AckPolicy ackPolicy,
+            BrokerStats stats,
             Executor slow,
             Clock clock) {
         this.store = store;
@@ -76,6 +79,7 @@ public final class SendBackProcessor implements RequestProcessor {
         this.offsets = offsets;
         this.live = live;
         this.ackPolicy = ackPolicy;
+        this.stats = stats;
         this.slow = slow;
         this.clock = clock;
     }
@@ -143,7 +147,21 @@ public final class SendBackProcessor implements RequestProcessor {
                 }
                 topics.createIfAbsent(target);
             }
-            append(retry.orElseGet(() -> deadLetter(message, target.topicName())), reply, mayBlock);
+            AppendReceipt receipt =
+                    append(
+                            retry.orElseGet(() -> deadLetter(message, target.topicName())),
+                            mayBlock);
+            count(asked.group(), message, receipt.recordBytes(), retry.isEmpty());
+            ackPolicy.acknowledge(receipt.endOffset(), true, reply, AckPolicy.Answers.PLAIN);
+        }
+    }
+
+    private void count(String group, SourceRecord message, int recordBytes, boolean isDead) {
+        String origin = originTopic(message);
+        String topic = topics.find(origin).isPresent() ? origin : message.topic();
+        stats.sentBack(group, topic, recordBytes);
+        if (isDead) {
+            stats.gaveUp(group, topic);
         }
     }
 
@@ -267,7 +285,7 @@ public final class SendBackProcessor implements RequestProcessor {
         return first.isEmpty() || failsFirst(message) ? message.offsetId() : first;
     }
 
-    private void append(Copy copy, Reply reply, boolean publishNow) {
+    private AppendReceipt append(Copy copy, boolean publishNow) {
         AppendReceipt receipt = new AppendReceipt();
         if (publishNow) {
             copier.append(copy, receipt);
@@ -277,7 +295,7 @@ public final class SendBackProcessor implements RequestProcessor {
         if (!receipt.isStored()) {
             throw refused("the message can't be sent back now: " + receipt.detail());
         }
-        ackPolicy.acknowledge(receipt.endOffset(), true, reply, AckPolicy.Answers.PLAIN);
+        return receipt;
     }
 
     private static RequestRefused refused(String remark) {

@@ -106,7 +106,7 @@ final class BatchRewrite implements BatchCheck {
         int nameEnd = PropertyScanner.nameEnd(text, start, end);
         Treatment treatment = treatment(text, start, nameEnd, end);
         return switch (treatment) {
-            case KEEP, UNIQUE_KEY, WAIT -> true;
+            case KEEP, UNIQUE_KEY, WAIT, SHARDING_KEY -> true;
             case DROP -> false;
             case TRANSACTION -> {
                 if (!hasWaited && DeliveryTime.isTransactional(text, nameEnd + 1, end)) {

@@ -31,6 +31,8 @@ final class PropertyNames {
         DELAY_MILLIS,
         /** Delivery time. Counts if there is no delay. */
         DELIVER_AT,
+        /** The key of an ordered message. */
+        SHARDING_KEY,
         /** Half message of a transaction. */
         TRANSACTION
     }
@@ -77,6 +79,8 @@ final class PropertyNames {
                             List.of(PropertyKeys.TIMER_DELAY_MS),
                             Treatment.DELIVER_AT,
                             List.of(PropertyKeys.TIMER_DELIVER_MS),
+                            Treatment.SHARDING_KEY,
+                            List.of(PropertyKeys.SHARDING_KEY),
                             Treatment.TRANSACTION,
                             List.of(PropertyKeys.TRANSACTION_PREPARED)));
 

@@ -30,6 +30,7 @@ final class PropertyRewrite {
     private static final byte[] TIMER_OUT = ascii(PropertyKeys.TIMER_OUT_MS);
     private static final byte[] REAL_TOPIC = ascii(PropertyKeys.REAL_TOPIC);
     private static final byte[] REAL_QUEUE_ID = ascii(PropertyKeys.REAL_QUEUE_ID);
+    private static final byte[] RETRY_TOPIC = ascii(PropertyKeys.RETRY_TOPIC);
     private static final byte[] PRODUCER_GROUP = ascii(PropertyKeys.PRODUCER_GROUP);
     private static final byte[] TRANSACTION_ID = ascii(PropertyKeys.TRANSACTION_ID);
 
@@ -48,6 +49,7 @@ final class PropertyRewrite {
     private Treatment timer; // KEEP: the message has no delivery time
     private long timerValue;
     private boolean isTransactional;
+    private boolean hasShardingKey;
 
     /**
      * @param suffix encoded properties added to every message
@@ -101,6 +103,7 @@ final class PropertyRewrite {
         waits = true;
         delayLevel = 0;
         isTransactional = false;
+        hasShardingKey = false;
         timer = Treatment.KEEP;
         if (textLength > maxTextBytes) {
             throw IllegalMessage.propertiesTooLong(textLength);
@@ -141,6 +144,7 @@ final class PropertyRewrite {
                 uniqueKeyOffset = length + valueStart - start;
                 uniqueKeyLength = valueLength;
             }
+            case SHARDING_KEY -> hasShardingKey = true;
             case WAIT -> waits = !isFalse(text, valueStart, valueLength);
             case DELAY_LEVEL ->
                     delayLevel = Math.max(0, DeliveryTime.number(text, start, nameEnd, entryEnd));
@@ -272,6 +276,15 @@ final class PropertyRewrite {
 
     private boolean has(byte[] name) {
         return PropertyScanner.find(out, 0, length, name) != PropertyScanner.NOT_FOUND;
+    }
+
+    boolean hasShardingKey() {
+        return hasShardingKey;
+    }
+
+    /** The topic in which a returned message has failed, or an empty text. */
+    String originTopic() {
+        return PropertyScanner.text(out, 0, length, RETRY_TOPIC);
     }
 
     /** Whether the message is marked as part of a transaction. */

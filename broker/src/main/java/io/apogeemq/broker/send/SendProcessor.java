@@ -8,6 +8,7 @@ import io.apogeemq.broker.dedup.FirstCopy;
 import io.apogeemq.broker.dedup.SortedBatch;
 import io.apogeemq.broker.group.RetryRules;
 import io.apogeemq.broker.stats.BrokerStats;
+import io.apogeemq.broker.stats.MessageType;
 import io.apogeemq.broker.topic.AutoCreate;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
@@ -267,7 +268,11 @@ public final class SendProcessor implements RequestProcessor {
             reply.send(replies.refused(receipt.reason(), receipt.detail()));
             return;
         }
-        stats.sent(isHalf ? waitsIn : header.topic(), 1, receipt.recordBytes());
+        if (isHalf) {
+            stats.sent(waitsIn, MessageType.TRANSACTION, receipt.recordBytes());
+        } else {
+            count(header.topic(), waitsIn != null, properties, receipt.recordBytes());
+        }
         String uniqueKey = properties.uniqueKey();
         ackPolicy.acknowledge(
                 receipt.endOffset(),
@@ -280,6 +285,17 @@ public final class SendProcessor implements RequestProcessor {
                         uniqueKey,
                         replies.recallHandle(header.topic(), dueMillis, uniqueKey),
                         deduplicates ? DedupFields.ALL_NEW : DedupFields.OFF));
+    }
+
+    private void count(String topic, boolean isDelayed, PropertyRewrite properties, int bytes) {
+        MessageType undelayed = properties.hasShardingKey() ? MessageType.FIFO : MessageType.NORMAL;
+        stats.sent(topic, isDelayed ? MessageType.DELAY : undelayed, bytes);
+        if (TopicName.isDeadLetter(topic)) { // from a consumer, which may name any origin
+            String origin = properties.originTopic();
+            stats.gaveUp(
+                    topic.substring(TopicName.DEAD_LETTER_PREFIX.length()),
+                    topics.find(origin).isPresent() ? origin : topic);
+        }
     }
 
     private AppendReceipt append(AppendRequest message, boolean isHalf, Claim claim, On thread) {
@@ -408,8 +424,7 @@ public final class SendProcessor implements RequestProcessor {
             outcome = thread == On.IO ? store.stageBatch(batch) : store.appendBatch(batch);
             if (outcome instanceof BatchOutcome.Appended appended) {
                 claim.stored(appended);
-                long bytes = appended.endOffset() - appended.physicalOffsets()[0];
-                stats.sent(batch.topic(), appended.messageCount(), bytes);
+                stats.sent(batch.topic(), appended.physicalOffsets(), appended.endOffset());
             }
         }
         if (outcome instanceof BatchOutcome.Refused refused) {

@@ -9,15 +9,20 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 
 /**
- * Counts messages sent to topics and delivered to groups, and computes their rates.
+ * Counts messages sent to topics and delivered to groups, and computes their rates. A broker has
+ * one for all its roles.
  *
  * <p>Hot: {@link #sent} and {@link #delivered} cost one or two hash lookups and a few additions to
  * striped counters, without lock or allocation.
@@ -27,16 +32,21 @@ import java.util.concurrent.ConcurrentMap;
  */
 public final class BrokerStats {
     private static final char SEPARATOR = '@';
+    private static final BrokerStatsItem NOTHING = new BrokerStatsItem(0, 0, 0);
+    private static final Optional<BrokerStatsData> ZERO =
+            Optional.of(new BrokerStatsData(NOTHING, NOTHING, NOTHING));
 
     private final Clock clock;
     private final String clusterName;
     private final Queue<Traffic> changedTraffic = new ConcurrentLinkedQueue<>();
-    private final ConcurrentMap<String, Traffic> intoTopics = new ConcurrentHashMap<>();
-    private final ConcurrentMap<String, ConcurrentMap<String, Traffic>> outByGroup =
+    private final ConcurrentMap<String, Inflow> intoTopics = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, ConcurrentMap<String, Outflow>> outByGroup =
             new ConcurrentHashMap<>(); // group, topic
     private final Traffic into;
     private final Traffic out;
     private final Traffic missed;
+    private final LongAdder coldReads = new LongAdder();
+    private final Latencies latencies = new Latencies();
 
     // written by the sampling task
     private volatile LocalDate today;
@@ -56,28 +66,76 @@ public final class BrokerStats {
         this.today = dayOf(now);
     }
 
-    /** Counts stored messages. Hot. */
-    public void sent(String topic, int messages, long bytes) {
-        Traffic traffic = intoTopics.get(topic);
-        if (traffic == null) {
-            traffic = intoTopics.computeIfAbsent(topic, name -> newTraffic());
-        }
-        traffic.add(messages, bytes);
+    /** Counts a stored message. Hot. */
+    public void sent(String topic, MessageType type, int recordBytes) {
+        stored(topic, 1, recordBytes).sizes(type).record(recordBytes);
+    }
+
+    /** Counts the records of a stored batch. Hot. */
+    public void sent(String topic, long[] physicalOffsets, long endOffset) {
+        stored(topic, physicalOffsets.length, endOffset - physicalOffsets[0])
+                .sizes(MessageType.NORMAL)
+                .recordDistances(physicalOffsets, endOffset);
+    }
+
+    private Inflow stored(String topic, int messages, long bytes) {
+        Inflow inflow = inflow(topic);
+        inflow.traffic.add(messages, bytes);
         into.add(messages, bytes);
+        return inflow;
+    }
+
+    private Inflow inflow(String topic) {
+        Inflow known = intoTopics.get(topic);
+        return known != null
+                ? known
+                : intoTopics.computeIfAbsent(topic, name -> new Inflow(newTraffic()));
+    }
+
+    /** Counts a committed transaction, and its message. */
+    public void committed(String topic, int recordBytes, long ageMillis) {
+        sent(topic, MessageType.TRANSACTION, recordBytes);
+        inflow(topic).committed(ageMillis);
+    }
+
+    /** Counts a transaction that its producer has rolled back. */
+    public void rolledBack(String topic) {
+        inflow(topic).rolledBack();
     }
 
     /** Counts messages delivered to a consumer group. Hot. */
     public void delivered(String group, String topic, int messages, long bytes) {
-        ConcurrentMap<String, Traffic> topics = outByGroup.get(group);
-        Traffic traffic = topics == null ? null : topics.get(topic);
-        if (traffic == null) {
-            traffic =
-                    outByGroup
-                            .computeIfAbsent(group, name -> new ConcurrentHashMap<>())
-                            .computeIfAbsent(topic, name -> newTraffic());
-        }
-        traffic.add(messages, bytes);
+        outflow(group, topic).traffic.add(messages, bytes);
         out.add(messages, bytes);
+    }
+
+    /** Counts a message that a consumer has sent back, for a retry or as a dead letter. */
+    public void sentBack(String group, String originTopic, int recordBytes) {
+        outflow(group, originTopic).sentBack(this::newTraffic).add(1, recordBytes);
+    }
+
+    /** Counts a message that has become a dead letter. */
+    public void gaveUp(String group, String originTopic) {
+        outflow(group, originTopic).gaveUp();
+    }
+
+    private Outflow outflow(String group, String topic) {
+        Outflow known = outflowOrNull(group, topic);
+        return known != null
+                ? known
+                : outByGroup
+                        .computeIfAbsent(group, name -> new ConcurrentHashMap<>())
+                        .computeIfAbsent(topic, name -> new Outflow(newTraffic()));
+    }
+
+    private Outflow outflowOrNull(String group, String topic) {
+        ConcurrentMap<String, Outflow> topics = outByGroup.get(group);
+        return topics == null ? null : topics.get(topic);
+    }
+
+    /** Counts a pull of messages that are too old for the page cache. */
+    public void readCold() {
+        coldReads.increment();
     }
 
     /** Counts a pull without messages. Hot. */
@@ -106,6 +164,7 @@ public final class BrokerStats {
             changed.add(traffic);
         }
         changed.forEach(traffic -> traffic.sample(now)); // some report themselves again
+        latencies.sample();
         LocalDate day = dayOf(now);
         if (!day.equals(today)) {
             startOfYesterday = startOfDay;
@@ -166,43 +225,66 @@ public final class BrokerStats {
 
     /** Messages of a topic delivered to a group per second, over the last minute. */
     public double consumeRate(String group, String topic) {
-        ConcurrentMap<String, Traffic> topics = outByGroup.get(group);
-        Traffic traffic = topics == null ? null : topics.get(topic);
-        return traffic == null ? 0 : perSecond(traffic);
+        Outflow outflow = outflowOrNull(group, topic);
+        return outflow == null ? 0 : perSecond(outflow.traffic);
     }
 
     /** Messages sent to a topic per second, over the last minute. */
     public double sendRate(String topic) {
-        Traffic traffic = intoTopics.get(topic);
-        return traffic == null ? 0 : perSecond(traffic);
+        Inflow inflow = intoTopics.get(topic);
+        return inflow == null ? 0 : perSecond(inflow.traffic);
     }
 
     private double perSecond(Traffic traffic) {
         return traffic.inMinute(History.MESSAGES, clock.millis()).perSecond();
     }
 
-    /** The statistic with that name and key, as tools request it; empty if nothing was counted. */
-    public Optional<BrokerStatsData> view(String name, String key) {
+    /** The counters by topic: a live view. */
+    public Map<String, Inflow> inflows() {
+        return Collections.unmodifiableMap(intoTopics);
+    }
+
+    /** The counters by group and topic: a live view. */
+    public Map<String, ? extends Map<String, Outflow>> outflows() {
+        return Collections.unmodifiableMap(outByGroup);
+    }
+
+    public long coldReads() {
+        return coldReads.sum();
+    }
+
+    public Latencies latencies() {
+        return latencies;
+    }
+
+    /**
+     * The statistic with that name and key, as tools request it. Without traffic it is zero if the
+     * topic exists, since RocketMQ's exporter logs an error each minute for a missing one.
+     */
+    public Optional<BrokerStatsData> view(String name, String key, Predicate<String> isTopic) {
+        int split = key.indexOf(SEPARATOR);
+        String topic = split < 0 ? key : key.substring(0, split);
+        Inflow in = intoTopics.get(key);
+        Outflow got = split < 0 ? null : outflowOrNull(key.substring(split + 1), topic);
+        int column = name.endsWith("_SIZE") ? History.BYTES : History.MESSAGES;
+        Optional<BrokerStatsData> zeroOfTopic = ZERO.filter(any -> isTopic.test(key));
+        Optional<BrokerStatsData> zeroOfGroup =
+                ZERO.filter(any -> split > 0 && isTopic.test(topic));
         return switch (name) {
-            case "TOPIC_PUT_NUMS" -> view(intoTopics.get(key), History.MESSAGES);
-            case "TOPIC_PUT_SIZE" -> view(intoTopics.get(key), History.BYTES);
-            case "GROUP_GET_NUMS" -> view(outOf(key), History.MESSAGES);
-            case "GROUP_GET_SIZE" -> view(outOf(key), History.BYTES);
-            case "BROKER_PUT_NUMS" -> view(ofBroker(key, into), History.MESSAGES);
-            case "BROKER_GET_NUMS" -> view(ofBroker(key, out), History.MESSAGES);
+            case "TOPIC_PUT_NUMS", "TOPIC_PUT_SIZE" ->
+                    in == null ? zeroOfTopic : view(in.traffic, column);
+            case "GROUP_GET_NUMS", "GROUP_GET_SIZE" ->
+                    got == null ? zeroOfGroup : view(got.traffic, column);
+            case "SNDBCK_PUT_NUMS" ->
+                    got == null ? zeroOfGroup : view(got.sentBackOrNull(), column).or(() -> ZERO);
+            case "BROKER_PUT_NUMS" -> view(ofBroker(key, into), column);
+            case "BROKER_GET_NUMS" -> view(ofBroker(key, out), column);
             default -> Optional.empty();
         };
     }
 
     private Traffic ofBroker(String key, Traffic traffic) {
         return key.equals(clusterName) ? traffic : null;
-    }
-
-    private Traffic outOf(String topicAtGroup) {
-        int split = topicAtGroup.indexOf(SEPARATOR);
-        ConcurrentMap<String, Traffic> topics =
-                split < 0 ? null : outByGroup.get(topicAtGroup.substring(split + 1));
-        return topics == null ? null : topics.get(topicAtGroup.substring(0, split));
     }
 
     private Optional<BrokerStatsData> view(Traffic traffic, int column) {

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
@@ -16,11 +15,9 @@ public final class StatsFeature {
     private final BrokerStats counters;
     private final List<Supplier<Map<String, String>>> statusRows = new CopyOnWriteArrayList<>();
 
-    public StatsFeature(FeatureHost host, Optional<StatsFeature> before) {
-        counters =
-                before.isPresent()
-                        ? before.get().counters
-                        : new BrokerStats(host.identity().clusterName(), host.clock());
+    public StatsFeature(FeatureHost host, BrokerStats counters) {
+        this.counters = counters;
+        host.timeRequests(counters.latencies().requests());
         host.every(SAMPLE_INTERVAL, "statistics", counters::sample);
     }
 

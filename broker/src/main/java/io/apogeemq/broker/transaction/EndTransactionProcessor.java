@@ -5,13 +5,14 @@ import io.apogeemq.broker.copy.SourceRecord;
 import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.common.concurrent.LogThrottle;
+import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
-import io.apogeemq.store.MessageReads;
+import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.file.MappedSlice;
 import java.util.Optional;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class EndTransactionProcessor implements RequestProcessor {
     private static final Logger log = LoggerFactory.getLogger(EndTransactionProcessor.class);
 
-    private final MessageReads store;
+    private final MessageStore store;
     private final HalfMessages halves;
     private final HalfReader reader;
     private final HalfEnding ending;
@@ -43,7 +44,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
     private final LogThrottle refusals;
 
     EndTransactionProcessor(
-            MessageReads store,
+            MessageStore store,
             HalfMessages halves,
             HalfReader reader,
             HalfEnding ending,
@@ -106,6 +107,9 @@ public final class EndTransactionProcessor implements RequestProcessor {
                 commit(header, half, reply, isStaged);
             } else if (decision == EndTransactionRequestHeader.ROLLBACK) {
                 HalfState state = ending.rollBack(header.tranStateTableOffset());
+                if (state == HalfState.OPEN && !ending.isOrphan(half)) {
+                    stats.rolledBack(half.record().property(PropertyKeys.REAL_TOPIC));
+                }
                 answer(header, half, reply, state, HalfState.ROLLED_BACK, isStaged);
             } else {
                 throw new RequestRefused(
@@ -180,7 +184,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
                 halves.forgetChecks(header.tranStateTableOffset());
                 throw new RequestRefused(ResponseCode.SERVICE_NOT_AVAILABLE, receipt.detail());
             }
-            stats.sent(copy.topic(), 1, receipt.recordBytes());
+            stats.committed(copy.topic(), receipt.recordBytes(), half.ageMillis(store.now()));
         }
         answer(header, half, reply, state, HalfState.COMMITTED, isStaged);
     }

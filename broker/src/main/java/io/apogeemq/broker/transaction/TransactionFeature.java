@@ -44,6 +44,11 @@ public final class TransactionFeature {
         return transactions.orElseThrow().open();
     }
 
+    /** Reads the open transactions of a master; may wait for the disk. */
+    public Optional<OpenHalves> count() {
+        return transactions.map(Transactions::count);
+    }
+
     private static Transactions build(
             FeatureHost host,
             GroupFeature groups,

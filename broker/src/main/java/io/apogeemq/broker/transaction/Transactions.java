@@ -104,6 +104,11 @@ public final class Transactions implements Deliveries.Guest {
         return new SentHalves(halves, new HalfReader(store));
     }
 
+    /** Reads the open transactions; may wait for the disk. */
+    public OpenHalves count() {
+        return new OpenHalves(halves, new HalfReader(store), store.now());
+    }
+
     /** Handles END_TRANSACTION. */
     public EndTransactionProcessor processor() {
         return processor;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.remoting.protocol.admin.BrokerStatsData;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class BrokerStatsTest {
@@ -15,34 +17,34 @@ class BrokerStatsTest {
     @Test
     void returnsTheRateOfTheLastMinute() {
         for (int tenSeconds = 0; tenSeconds < 12; tenSeconds++) {
-            stats.sent("T", 100, 5_000);
+            send(100, 5_000);
             passTenSeconds();
         }
 
-        BrokerStatsData view = stats.view("TOPIC_PUT_NUMS", "T").orElseThrow();
+        BrokerStatsData view = view("TOPIC_PUT_NUMS", "T").orElseThrow();
         assertEquals(600, view.statsMinute().sum());
         assertEquals(10.0, view.statsMinute().tps(), 0.001);
         assertEquals(100.0, view.statsMinute().avgpt(), 0.001);
         assertEquals(1200, view.statsHour().sum());
-        assertEquals(30_000, stats.view("TOPIC_PUT_SIZE", "T").orElseThrow().statsMinute().sum());
+        assertEquals(30_000, view("TOPIC_PUT_SIZE", "T").orElseThrow().statsMinute().sum());
     }
 
     @Test
     void dropsToZeroWithoutTraffic() {
-        stats.sent("T", 100, 5_000);
+        send(100, 5_000);
         passTenSeconds();
         clock.advance(Duration.ofMinutes(2));
 
-        BrokerStatsData view = stats.view("TOPIC_PUT_NUMS", "T").orElseThrow();
+        BrokerStatsData view = view("TOPIC_PUT_NUMS", "T").orElseThrow();
         assertEquals(0, view.statsMinute().sum());
         assertEquals(100, view.statsDay().sum());
     }
 
     @Test
     void dropsToZeroWhenTheLastSampleWasTooEarly() {
-        stats.sent("T", 100, 5_000);
+        send(100, 5_000);
         passTenSeconds();
-        stats.sent("T", 100, 5_000);
+        send(100, 5_000);
         clock.advance(Duration.ofMillis(9_999));
         stats.sample();
 
@@ -53,7 +55,7 @@ class BrokerStatsTest {
         assertEquals(0, stats.sendRate("T"));
         assertEquals(0, stats.sendRates().tenSeconds());
         assertEquals(0, stats.sendRates().minute());
-        assertEquals(200, stats.view("TOPIC_PUT_NUMS", "T").orElseThrow().statsHour().sum());
+        assertEquals(200, view("TOPIC_PUT_NUMS", "T").orElseThrow().statsHour().sum());
     }
 
     @Test
@@ -62,35 +64,35 @@ class BrokerStatsTest {
         clock.advance(Duration.ofSeconds(4));
 
         assertEquals(8.0, stats.consumeRate("G", "T"), 0.001);
-        assertEquals(32, stats.view("GROUP_GET_NUMS", "T@G").orElseThrow().statsMinute().sum());
-        assertEquals(32, stats.view("BROKER_GET_NUMS", "C").orElseThrow().statsMinute().sum());
+        assertEquals(32, view("GROUP_GET_NUMS", "T@G").orElseThrow().statsMinute().sum());
+        assertEquals(32, view("BROKER_GET_NUMS", "C").orElseThrow().statsMinute().sum());
     }
 
     @Test
     void returnsNothingForUnknownKeys() {
-        assertTrue(stats.view("TOPIC_PUT_NUMS", "T").isEmpty());
-        assertTrue(stats.view("GROUP_GET_NUMS", "T").isEmpty());
-        assertTrue(stats.view("NO_SUCH_NAME", "T").isEmpty());
+        assertTrue(view("TOPIC_PUT_NUMS", "T").isEmpty());
+        assertTrue(view("GROUP_GET_NUMS", "T").isEmpty());
+        assertTrue(view("NO_SUCH_NAME", "T").isEmpty());
     }
 
     @Test
     void forgetsADeletedTopic() {
-        stats.sent("T", 1, 1);
+        send(1, 1);
         stats.delivered("G", "T", 1, 1);
 
         stats.removeTopic("T");
 
-        assertTrue(stats.view("TOPIC_PUT_NUMS", "T").isEmpty());
-        assertTrue(stats.view("GROUP_GET_NUMS", "T@G").isEmpty());
+        assertTrue(view("TOPIC_PUT_NUMS", "T").isEmpty());
+        assertTrue(view("GROUP_GET_NUMS", "T@G").isEmpty());
         assertEquals(1, stats.sentTotal());
     }
 
     @Test
     void keepsTheTotalsOfMidnight() {
-        stats.sent("T", 5, 5);
+        send(5, 5);
         clock.advance(Duration.ofDays(1));
         stats.sample();
-        stats.sent("T", 7, 7);
+        send(7, 7);
         clock.advance(Duration.ofDays(1));
         stats.sample();
 
@@ -101,5 +103,14 @@ class BrokerStatsTest {
     private void passTenSeconds() {
         clock.advance(Duration.ofSeconds(10));
         stats.sample();
+    }
+
+    private void send(int messages, long bytes) {
+        long[] offsets = LongStream.range(0, messages).map(i -> i * bytes / messages).toArray();
+        stats.sent("T", offsets, bytes);
+    }
+
+    private Optional<BrokerStatsData> view(String name, String key) {
+        return stats.view(name, key, topic -> false);
     }
 }

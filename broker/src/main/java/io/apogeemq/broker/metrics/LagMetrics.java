@@ -1,0 +1,90 @@
+package io.apogeemq.broker.metrics;
+
+import io.apogeemq.broker.lag.Backlog;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.store.MessageReads;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.ToLongFunction;
+
+/** How far groups are behind. At the limit of series the largest backlogs stay, for the alerts. */
+final class LagMetrics {
+    private record Row(Backlog backlog, Labels labels) {}
+
+    private LagMetrics() {}
+
+    static void addBacklogs(List<Backlog> unsorted, Scrape scrape) {
+        List<Backlog> backlogs = new ArrayList<>(unsorted);
+        backlogs.sort(Comparator.comparingLong(Backlog::messages).reversed());
+        List<Row> rows = new ArrayList<>();
+        for (Backlog backlog : backlogs.subList(0, Math.min(backlogs.size(), scrape.limit()))) {
+            rows.add(new Row(backlog, scrape.family(Metric.LAG).labels(labels(backlog, ""))));
+        }
+        rows.sort(Comparator.comparing(Row::labels)); // once, instead of for each metric
+        int dropped = backlogs.size() - rows.size();
+        add(Metric.LAG, Backlog::messages, rows, dropped, scrape);
+        add(Metric.READY, Backlog::ready, rows, dropped, scrape);
+        add(Metric.IN_FLIGHT, Backlog::inFlight, rows, dropped, scrape);
+        add(Metric.LAG_LATENCY, Backlog::oldestMillis, rows, dropped, scrape);
+        add(Metric.QUEUEING_LATENCY, Backlog::oldestReadyMillis, rows, dropped, scrape);
+        backlogs.forEach(backlog -> addDetails(backlog, scrape));
+        scrape.flush();
+    }
+
+    private static void add(
+            Metric metric,
+            ToLongFunction<Backlog> value,
+            List<Row> rows,
+            int dropped,
+            Scrape scrape) {
+        Family family = scrape.family(metric);
+        rows.forEach(row -> family.add(row.labels, (double) value.applyAsLong(row.backlog)));
+        family.drop(dropped);
+        scrape.flush();
+    }
+
+    private static void addDetails(Backlog backlog, Scrape scrape) {
+        if (backlog.lost() > 0) {
+            scrape.add(Metric.LOST, (double) backlog.lost(), labels(backlog, ""));
+        }
+        if (backlog.unreadable() > 0) {
+            scrape.add(Metric.UNREADABLE, (double) backlog.unreadable(), labels(backlog, ""));
+        }
+        List<Long> queues = backlog.byQueue();
+        if (scrape.family(Metric.QUEUE_LAG).isFull()) {
+            scrape.family(Metric.QUEUE_LAG).drop(queues.size());
+            return;
+        }
+        for (int queueId = 0; queueId < queues.size(); queueId++) {
+            String[] labels = labels(backlog, Integer.toString(queueId));
+            scrape.add(Metric.QUEUE_LAG, queues.get(queueId).doubleValue(), labels);
+        }
+    }
+
+    /** @param queueId ignored by metrics without that label */
+    private static String[] labels(Backlog backlog, String queueId) {
+        return new String[] {
+            backlog.topic(),
+            backlog.group(),
+            Boolean.toString(TopicName.isRetry(backlog.topic())),
+            TrafficMetrics.isSystem(backlog.topic(), backlog.group()),
+            queueId
+        };
+    }
+
+    /** They are all in the first queue. */
+    static void addDeadLetters(MetricsFeature.Sources sources, MessageReads store, Scrape scrape) {
+        for (String group : new TreeSet<>(sources.groups().configs().names())) {
+            String topic = GroupName.deadLetterTopic(group);
+            if (sources.topics().find(topic).isPresent()) {
+                long begin = store.minOffset(topic, 0);
+                long stored = Math.max(0, store.maxOffset(topic, 0) - begin);
+                scrape.add(Metric.DEAD_LETTERS, (double) stored, group);
+            }
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.apogeemq.broker.metrics;
+
+import io.apogeemq.broker.config.MetricsKeys;
+import io.apogeemq.broker.delay.DelayFeature;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.flow.FlowFeature;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.lag.Backlog;
+import io.apogeemq.broker.lag.LagFeature;
+import io.apogeemq.broker.pull.PullFeature;
+import io.apogeemq.broker.registration.RegistrationFeature;
+import io.apogeemq.broker.replication.FollowerFeature;
+import io.apogeemq.broker.stats.BrokerStats;
+import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.broker.transaction.TransactionFeature;
+import io.apogeemq.common.config.ConfigValues;
+import java.io.UncheckedIOException;
+import java.util.List;
+
+/**
+ * Measures the features of one role. What is read from the store is missing while the role changes.
+ *
+ * <p>Threads: those of scrapes. They hold {@code storeLock} while they read the store, so that it is
+ * not closed under them, but never while they wait for a scraper.
+ */
+public final class MetricsFeature {
+    private static final String TASK = "metrics";
+
+    /** The features that are measured. */
+    public record Sources(
+            BrokerStats stats,
+            TopicConfigs topics,
+            GroupFeature groups,
+            LagFeature lag,
+            DelayFeature delays,
+            TransactionFeature transactions,
+            FlowFeature flow,
+            PullFeature pulls,
+            FollowerFeature follower,
+            RegistrationFeature registration) {}
+
+    private final FeatureHost host;
+    private final Sources sources;
+    private final Object storeLock = new Object();
+    private volatile boolean isServing;
+
+    public MetricsFeature(FeatureHost host, Sources sources) {
+        this.host = host;
+        this.sources = sources;
+        host.onStart(() -> isServing = true);
+        host.onStop(TASK, this::stop);
+    }
+
+    private void stop() {
+        synchronized (storeLock) { // waits for a scrape that reads
+            isServing = false;
+        }
+    }
+
+    ConfigValues settings() {
+        return host.live().values();
+    }
+
+    boolean servesAsMaster() {
+        return isServing && host.isMaster();
+    }
+
+    void collect(Scrape scrape) {
+        var traffic = new TrafficMetrics(sources, scrape);
+        List<Backlog> backlogs = readStore(scrape, traffic);
+        scrape.flush();
+        LagMetrics.addBacklogs(backlogs, scrape);
+        if (scrape.isOn(MetricsKeys.REQUESTS)) {
+            traffic.addInflows();
+            scrape.flush();
+        }
+        traffic.addOutflows();
+        if (scrape.isOn(MetricsKeys.TRANSACTIONS)) {
+            traffic.addEndedTransactions();
+        }
+        if (scrape.isOn(MetricsKeys.REMOTING)) {
+            RequestMetrics.add(sources.stats.latencies(), scrape);
+        }
+        if (scrape.isOn(MetricsKeys.CONNECTIONS)) {
+            ConnectionMetrics.add(sources.groups, scrape);
+        }
+    }
+
+    private List<Backlog> readStore(Scrape scrape, TrafficMetrics traffic) {
+        synchronized (storeLock) {
+            if (!isServing) {
+                return List.of();
+            }
+            RoleMetrics.add(host, sources, scrape);
+            try {
+                List<Backlog> backlogs = readFiles(scrape, traffic);
+                host.store().failingTasks().succeeded(TASK);
+                return backlogs;
+            } catch (UncheckedIOException e) { // the rest is needed most when a disk is broken
+                host.store().failingTasks().failed(TASK, e);
+                return List.of();
+            }
+        }
+    }
+
+    private List<Backlog> readFiles(Scrape scrape, TrafficMetrics traffic) {
+        if (scrape.isOn(MetricsKeys.STORE)) {
+            var store = new StoreMetrics(host, scrape);
+            store.addLog();
+            sources.delays.timers().ifPresent(it -> store.addTimers(it, sources.topics));
+        }
+        if (scrape.isOn(MetricsKeys.TRANSACTIONS)) {
+            sources.transactions.count().ifPresent(traffic::addOpenTransactions);
+        }
+        if (!scrape.isOn(MetricsKeys.LAG) || !host.isMaster()) { // or sums would count it twice
+            return List.of();
+        }
+        LagMetrics.addDeadLetters(sources, host.store(), scrape);
+        return sources.lag.backlogs(scrape.isOn(MetricsKeys.PER_QUEUE));
+    }
+}

@@ -1,0 +1,45 @@
+package io.apogeemq.broker.metrics;
+
+import io.apogeemq.broker.config.MetricsKeys;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.remoting.protocol.replica.HaStatus;
+import java.util.HashSet;
+import java.util.Set;
+
+/** The broker's place in its cluster, and the work that waits. Reads no file. */
+final class RoleMetrics {
+    private RoleMetrics() {}
+
+    static void add(FeatureHost host, MetricsFeature.Sources sources, Scrape scrape) {
+        addReplication(sources.follower().status().status(), scrape);
+        scrape.add(Metric.NAME_SERVERS, sources.registration().nameServers().registeredCount());
+        scrape.add(Metric.FAILING_TASKS, host.store().failingTasks().problems().size());
+        if (scrape.isOn(MetricsKeys.STATS)) {
+            scrape.add(Metric.PERMISSION, host.live().brokerPermission());
+            scrape.add(Metric.TOPICS, sources.topics().size());
+            scrape.add(Metric.GROUPS, sources.groups().configs().names().size());
+            scrape.add(Metric.WATERMARK, sources.flow().waitingSends(), "send");
+            scrape.add(Metric.WATERMARK, host.coldRead().queued(), "pull");
+            scrape.add(Metric.WATERMARK, host.admin().queued(), "admin");
+            scrape.add(Metric.PARKED_PULLS, sources.pulls().longPolls().parked());
+        }
+    }
+
+    private static void addReplication(HaStatus status, Scrape scrape) {
+        scrape.add(Metric.EPOCH, status.epoch());
+        if (!status.isMaster()) {
+            scrape.add(Metric.SLAVE_CONNECTED, status.master().isConnected());
+            return;
+        }
+        scrape.add(Metric.REPLICAS_IN_SYNC, status.inSyncReplicas());
+        Set<String> seen = new HashSet<>(); // a slave that reconnects may be listed twice
+        for (HaStatus.Replica replica : status.replicas()) {
+            String address = replica.address();
+            if (seen.add(address)) {
+                scrape.add(Metric.REPLICA_IN_SYNC, replica.isInSync(), address);
+                scrape.add(Metric.REPLICA_LAG_BYTES, (double) replica.bytesBehind(), address);
+                scrape.add(Metric.REPLICA_LAG_SECONDS, replica.millisBehind() / 1000.0, address);
+            }
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.apogeemq.broker.metrics;
+
+import io.apogeemq.broker.delay.TimerStats;
+import io.apogeemq.broker.delay.Timers;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.store.LogOffsets;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.StoreState;
+import io.apogeemq.store.retention.DiskUsage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.TreeMap;
+
+/** The log, its disks and the timers. May wait for the disk. */
+final class StoreMetrics {
+    private static final String TYPE = "local";
+    private static final String MEDIUM = "disk";
+
+    private final FeatureHost host;
+    private final MessageStore store;
+    private final Scrape scrape;
+
+    StoreMetrics(FeatureHost host, Scrape scrape) {
+        this.host = host;
+        this.store = host.store();
+        this.scrape = scrape;
+    }
+
+    void addLog() {
+        LogOffsets log = store.offsets();
+        add(Metric.STORAGE_SIZE, log.max() - log.min());
+        add(Metric.FLUSH_BEHIND, log.max() - log.flushed());
+        add(Metric.DISPATCH_BEHIND, log.max() - log.dispatched());
+        scrape.add(Metric.FSYNC_LATENCY, store.flushTimes(), RequestMetrics.SECONDS);
+        if (host.isMaster()) {
+            scrape.add(Metric.WRITABLE, store.state() instanceof StoreState.Writable);
+        }
+        add(Metric.RESERVE_TIME, age(store.earliestStoreTimestamp()));
+        try {
+            DiskUsage logDisk = store.retention().logDisk();
+            DiskUsage rootDisk = store.retention().rootDisk();
+            add(logDisk);
+            if (!rootDisk.path().equals(logDisk.path())) {
+                add(rootDisk);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void add(DiskUsage disk) {
+        scrape.add(Metric.VOLUME_FREE, (double) disk.usableBytes(), disk.path().toString());
+        scrape.add(Metric.VOLUME_SIZE, (double) disk.totalBytes(), disk.path().toString());
+    }
+
+    void addTimers(Timers timers, TopicConfigs topics) {
+        String queue = TopicName.TIMER_WHEEL;
+        long end = store.maxOffset(queue, 0);
+        long unscheduled = timers.notTakenIn();
+        add(Metric.TIMER_ENQUEUE_LAG, unscheduled);
+        add(Metric.TIMER_ENQUEUE_LATENCY, age(store.storeTimestamp(queue, 0, end - unscheduled)));
+        add(Metric.TIMER_DEQUEUE_LAG, timers.waiting());
+        add(Metric.TIMER_DEQUEUE_LATENCY, timers.stats().secondsBehind() * 1000);
+        add(Metric.TIMING_MESSAGES, timers.waiting() + unscheduled, queue);
+        for (var topic : new TreeMap<>(timers.stats().byTopic()).entrySet()) {
+            TimerStats.Counts counts = topic.getValue();
+            if (topics.find(topic.getKey()).isEmpty()) {
+                continue;
+            }
+            add(Metric.TIMERS_ENQUEUED, counts.takenIn().get(), topic.getKey());
+            add(Metric.TIMERS_DEQUEUED, counts.delivered().get(), topic.getKey());
+        }
+    }
+
+    private long age(long storeTimestamp) {
+        return storeTimestamp == MessageStore.NONE ? 0 : host.clock().millis() - storeTimestamp;
+    }
+
+    /** Two positions that are read one after the other can have a difference below 0. */
+    private void add(Metric metric, long value) {
+        scrape.add(metric, (double) Math.max(0, value), TYPE, MEDIUM);
+    }
+
+    private void add(Metric metric, long value, String topic) {
+        scrape.add(metric, (double) value, TYPE, MEDIUM, topic);
+    }
+}

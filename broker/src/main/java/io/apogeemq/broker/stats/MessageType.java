@@ -1,0 +1,10 @@
+package io.apogeemq.broker.stats;
+
+/** The kinds of messages that RocketMQ's metrics tell apart. */
+public enum MessageType {
+    NORMAL,
+    DELAY,
+    /** Has a sharding key. */
+    FIFO,
+    TRANSACTION
+}

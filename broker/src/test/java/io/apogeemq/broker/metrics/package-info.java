@@ -1,0 +1,2 @@
+/** Tests of the metrics of a running broker. */
+package io.apogeemq.broker.metrics;
