@@ -241,7 +241,7 @@ public final class RaftNode implements Consensus {
             // executor to end, with the lock that its tasks need.
             var division = (RaftClientAsynchronousProtocol) server.getDivision(groupId);
             return division.submitClientRequestAsync(request).thenApply(RaftNode::answer);
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) { // a log that has just closed throws the latter
             return CompletableFuture.failedFuture(notLeader(e.toString()));
         }
     }
