@@ -1,11 +1,20 @@
 package io.apogeemq.console;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.console.broker.BrokerCensus;
+import io.apogeemq.console.broker.BrokerDirectory;
+import io.apogeemq.console.broker.BrokerPages;
 import io.apogeemq.console.frame.Cached;
 import io.apogeemq.console.frame.Guard;
 import io.apogeemq.console.frame.Policy;
 import io.apogeemq.console.frame.Site;
 import io.apogeemq.console.group.GroupDirectory;
+import io.apogeemq.console.overview.OverviewPage;
+import io.apogeemq.console.overview.SearchPage;
+import io.apogeemq.console.topic.TopicChanges;
+import io.apogeemq.console.topic.TopicDirectory;
+import io.apogeemq.console.topic.TopicListPage;
+import io.apogeemq.console.topic.TopicPages;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.http.HttpLimits;
 import io.apogeemq.http.HttpPortUnavailable;
@@ -112,7 +121,14 @@ public final class Console implements AutoCloseable {
         AdminClient admin = AdminClient.connect(nameServers);
         all.onClose(admin::close);
         Cached<GroupDirectory> groups = all.cached(FRESH, () -> GroupDirectory.read(admin));
-        all.texts("topic");
+        Cached<BrokerDirectory> brokers = all.cached(FRESH, new BrokerCensus(admin)::take);
+        Cached<TopicDirectory> topics = all.cached(FRESH, () -> TopicDirectory.read(admin));
+        new OverviewPage(all, admin, brokers, topics, groups);
+        new SearchPage(all, brokers, topics, groups);
+        new TopicListPage(all, topics);
+        new TopicChanges(all, admin);
+        new TopicPages(all, admin, groups);
+        new BrokerPages(all, admin, brokers);
         MessagingPages.declare(all, admin, groups);
         return all;
     }

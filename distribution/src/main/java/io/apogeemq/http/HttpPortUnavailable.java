@@ -7,4 +7,9 @@ public final class HttpPortUnavailable extends RuntimeException {
     HttpPortUnavailable(String host, int port, String reason, Throwable cause) {
         super("cannot listen on " + host + ":" + port + " (" + reason + ")", cause);
     }
+
+    /** The same failure, with what to do about it. */
+    public HttpPortUnavailable(HttpPortUnavailable failure, String advice) {
+        super(failure.getMessage() + "; " + advice, failure.getCause());
+    }
 }

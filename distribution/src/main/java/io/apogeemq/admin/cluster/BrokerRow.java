@@ -8,29 +8,39 @@ import java.util.Map;
  *
  * @param status values by the keys of GET_BROKER_RUNTIME_INFO; empty if the broker did not respond
  */
-record BrokerRow(BrokerNode broker, Map<String, String> status) {
-    BrokerRow {
+public record BrokerRow(BrokerNode broker, Map<String, String> status) {
+    public BrokerRow {
         status = Map.copyOf(status);
     }
 
-    boolean hasAnswered() {
+    public boolean hasAnswered() {
         return !status.isEmpty();
     }
 
-    String text(String key) {
+    public String text(String key) {
         return status.getOrDefault(key, "");
     }
 
-    long number(String key) {
+    public long number(String key) {
         return (long) decimal(key);
     }
 
-    double decimal(String key) {
+    public double decimal(String key) {
         return decimalOf(text(key));
     }
 
+    /** Messages stored a second. */
+    public double inRate() {
+        return rate("putTps");
+    }
+
+    /** Messages delivered a second. Brokers before 5.0 spell the key with a single r. */
+    public double outRate() {
+        return rate(text("getTransferredTps").isEmpty() ? "getTransferedTps" : "getTransferredTps");
+    }
+
     /** The 10-second average; followed by those of one and ten minutes. */
-    double rate(String key) {
+    private double rate(String key) {
         return decimalOf(text(key).trim().replaceFirst("\\s.*", ""));
     }
 

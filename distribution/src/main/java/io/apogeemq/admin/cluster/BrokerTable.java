@@ -115,10 +115,10 @@ record BrokerTable(List<BrokerRow> rows, boolean showsDays, long nowMillis) impl
                     .member("hours", hours(row))
                     .member("inTotalToday", today(row, "Put"))
                     .member("inTotalYesterday", yesterday(row, "Put"))
-                    .member("inTps", row.rate("putTps"))
+                    .member("inTps", row.inRate())
                     .member("outTotalToday", today(row, "Get"))
                     .member("outTotalYesterday", yesterday(row, "Get"))
-                    .member("outTps", outRate(row))
+                    .member("outTps", row.outRate())
                     .member("pageCacheWaitMillis", row.number("pageCacheLockTimeMills"))
                     .member("pullQueueSize", row.number("pullThreadPoolQueueSize"))
                     .member("sendQueueSize", row.number("sendThreadPoolQueueSize"))
@@ -131,7 +131,7 @@ record BrokerTable(List<BrokerRow> rows, boolean showsDays, long nowMillis) impl
     }
 
     private static String inLoad(BrokerRow row) {
-        return text("%.2f", row.rate("putTps"))
+        return text("%.2f", row.inRate())
                 + "("
                 + row.number("sendThreadPoolQueueSize")
                 + ","
@@ -140,7 +140,7 @@ record BrokerTable(List<BrokerRow> rows, boolean showsDays, long nowMillis) impl
     }
 
     private static String outLoad(BrokerRow row) {
-        return text("%.2f", outRate(row))
+        return text("%.2f", row.outRate())
                 + "("
                 + row.number("pullThreadPoolQueueSize")
                 + ","
@@ -150,12 +150,6 @@ record BrokerTable(List<BrokerRow> rows, boolean showsDays, long nowMillis) impl
                 + ","
                 + row.number("litePullThreadPoolQueueHeadWaitTimeMills")
                 + "ms)";
-    }
-
-    /** Brokers before 5.0 spell the key with a single r. */
-    private static double outRate(BrokerRow row) {
-        return row.rate(
-                row.text("getTransferredTps").isEmpty() ? "getTransferedTps" : "getTransferredTps");
     }
 
     private static String timer(BrokerRow row) {

@@ -5,13 +5,14 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
+import io.apogeemq.client.admin.AdminClient;
 import java.util.List;
 import org.apache.commons.cli.Options;
 
 /**
  * Deletes a topic on the masters of a cluster and on all NameServers.
  *
- * <p>Threads: confined to the main thread.
+ * <p>Threads: confined to the calling thread.
  */
 public final class DeleteTopic {
     private DeleteTopic() {}
@@ -28,14 +29,26 @@ public final class DeleteTopic {
                 DeleteTopic::run);
     }
 
+    /**
+     * Deletes the topic, and its route only if every master has followed.
+     *
+     * @param afterBrokers runs between both steps
+     */
+    public static Targets delete(
+            AdminClient admin, String topic, String clusterName, Runnable afterBrokers) {
+        Targets targets = Targets.ofBrokers(admin.cluster().masters(clusterName));
+        targets.each(address -> admin.topics().delete(address, topic));
+        targets.requireAll();
+        afterBrokers.run();
+        admin.topics().deleteRoute(clusterName, topic);
+        return targets;
+    }
+
     private static void run(Invocation call) {
         String topic = call.arguments().require("topic");
         String clusterName = call.arguments().require("clusterName");
-        Targets targets = Targets.ofCluster(call, clusterName);
-        targets.each(address -> call.admin().topics().delete(address, topic));
-        targets.requireAll();
-        call.line("delete topic [" + topic + "] from cluster [" + clusterName + "] success.");
-        call.admin().topics().deleteRoute(clusterName, topic);
+        String deleted = "delete topic [" + topic + "] from cluster [" + clusterName + "] success.";
+        Targets targets = delete(call.admin(), topic, clusterName, () -> call.line(deleted));
         call.answer(
                 json -> {
                     json.beginObject();

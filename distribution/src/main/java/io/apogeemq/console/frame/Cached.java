@@ -3,6 +3,7 @@ package io.apogeemq.console.frame;
 import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.http.HttpError;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +20,7 @@ import java.util.function.Supplier;
  * <p>Threads: safe for any thread.
  */
 public final class Cached<T> {
-    private static final Duration MOMENT = Duration.ofMillis(100);
+    private static final Duration MOMENT = Duration.ofMillis(60);
     private static final Duration MAX_STALENESS = Duration.ofSeconds(60);
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
@@ -30,6 +31,7 @@ public final class Cached<T> {
     private CompletableFuture<T> last; // guarded by this; complete, or null
     private long lastNanos; // guarded by this
     private CompletableFuture<T> next; // guarded by this; being read, or null
+    private long nextNanos; // guarded by this; when that began
 
     Cached(Duration maxAge, Supplier<T> read, Workers workers) {
         this.maxAge = maxAge;
@@ -39,22 +41,42 @@ public final class Cached<T> {
 
     /** The value; throws what reading it threw. */
     public T get() {
+        return get(MAX_WAIT)
+                .orElseThrow(
+                        () -> new HttpError(504, "the cluster takes long to answer; try again"));
+    }
+
+    /** The value if there is one in a moment, for pages that can do without it at first. */
+    public Optional<T> soon() {
+        return get(Duration.ZERO);
+    }
+
+    /** Starts reading if the value is too old, so that several can be read at once. */
+    public void prepare() {
+        synchronized (this) {
+            if (last == null || System.nanoTime() - lastNanos >= maxAge.toNanos()) {
+                startReading();
+            }
+        }
+    }
+
+    private Optional<T> get(Duration patience) {
         CompletableFuture<T> usable;
         CompletableFuture<T> coming;
+        long restOfMomentNanos;
         synchronized (this) {
+            prepare();
             long ageNanos = System.nanoTime() - lastNanos;
             usable = ageNanos < maxAge.plus(MAX_STALENESS).toNanos() ? last : null;
-            coming = usable != null && ageNanos < maxAge.toNanos() ? usable : refresh();
+            coming = next == null ? last : next;
+            restOfMomentNanos = nextNanos + MOMENT.toNanos() - System.nanoTime();
         }
         try {
             try {
-                return coming.get(
-                        (usable == null ? MAX_WAIT : MOMENT).toMillis(), TimeUnit.MILLISECONDS);
+                long waitNanos = Math.max(restOfMomentNanos, usable == null ? patience.toNanos() : 0);
+                return Optional.of(coming.get(waitNanos, TimeUnit.NANOSECONDS));
             } catch (TimeoutException slow) {
-                if (usable == null) {
-                    throw new HttpError(504, "the cluster takes long to answer; try again");
-                }
-                return usable.get();
+                return usable == null ? Optional.empty() : Optional.of(usable.get());
             }
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException failure
@@ -67,20 +89,22 @@ public final class Cached<T> {
     }
 
     /** Makes the next visitor wait for a value that is read from now on. */
-    synchronized void forget() {
-        last = null;
-        next = null;
+    public void forget() {
+        synchronized (this) {
+            last = null;
+            next = null;
+        }
     }
 
-    private CompletableFuture<T> refresh() {
+    private void startReading() {
         if (next == null) {
             var reading = new CompletableFuture<T>();
             if (!workers.tryExecute(() -> readInto(reading))) {
                 throw stopping();
             }
             next = reading;
+            nextNanos = System.nanoTime();
         }
-        return next;
     }
 
     private void readInto(CompletableFuture<T> reading) {

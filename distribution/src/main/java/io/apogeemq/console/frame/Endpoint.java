@@ -41,12 +41,20 @@ public final class Endpoint<I, O> {
 
     /** As HTML, by a template that can take {@code ui}, {@code view} and {@code input}. */
     public Endpoint<I, O> page(String template) {
+        return page(template, (given, view) -> Optional.empty());
+    }
+
+    /** As HTML, unless the function knows a better page. */
+    public Endpoint<I, O> page(String template, BiFunction<I, O, Optional<Link>> instead) {
         site.route(
                 method,
                 path,
                 call -> {
                     I given = Inputs.read(input, call.request(), false);
-                    return call.page(200, template, given, work.apply(call, given));
+                    O view = work.apply(call, given);
+                    return instead.apply(given, view)
+                            .map(link -> Response.redirect(link.url()))
+                            .orElseGet(() -> call.page(200, template, given, view));
                 });
         return this;
     }

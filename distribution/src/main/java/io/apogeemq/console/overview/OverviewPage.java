@@ -1,0 +1,155 @@
+package io.apogeemq.console.overview;
+
+import io.apogeemq.admin.doctor.Doctor;
+import io.apogeemq.admin.finding.Diagnosis;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.console.api.Default;
+import io.apogeemq.console.api.Doc;
+import io.apogeemq.console.api.NoInput;
+import io.apogeemq.console.api.PageOnly;
+import io.apogeemq.console.api.Range;
+import io.apogeemq.console.api.RecordJson;
+import io.apogeemq.console.broker.Broker;
+import io.apogeemq.console.broker.BrokerDirectory;
+import io.apogeemq.console.frame.Cached;
+import io.apogeemq.console.frame.Site;
+import io.apogeemq.console.group.GroupDirectory;
+import io.apogeemq.console.topic.Topic;
+import io.apogeemq.console.topic.TopicDirectory;
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.lag.GroupSummary;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/** The first page: is the cluster well, and what does it do? */
+public final class OverviewPage {
+    private static final Duration DIAGNOSIS_AGE = Duration.ofSeconds(15);
+    private static final int TOP_ROWS = 5;
+
+    /** How far the charts go back. */
+    public record Query(@Default("15") @Range(min = 1, max = 360) int minutes) {}
+
+    /** A group that is behind. */
+    public record Behind(String group, long lag, OptionalLong oldestAgeMillis) {}
+
+    /** The points of the charts, oldest first. */
+    public record Chart(long stepMillis, List<Sample> samples) {
+        /** For the script that draws it. */
+        public String json() {
+            return WireJson.text(RecordJson.of(this));
+        }
+
+        /** At most this many samples, evenly spread, newest first. */
+        public List<Sample> few(int count) {
+            int stride = Math.max(1, (samples.size() + count - 1) / count);
+            return Stream.iterate(samples.size() - 1, i -> i >= 0, i -> i - stride)
+                    .map(samples::get)
+                    .toList();
+        }
+    }
+
+    /** The cluster at a glance. */
+    public record Overview(
+            int brokers,
+            List<Broker> brokersDown,
+            double inTps,
+            double outTps,
+            @Doc("The used share of the fullest disk") OptionalDouble diskRatio,
+            @Doc("Of applications") int topics,
+            int groups,
+            long lag,
+            long deadLetters,
+            List<Topic> busiestTopics,
+            List<Behind> groupsBehind,
+            Chart history,
+            @Doc("Why brokers are missing from the sums") List<String> problems,
+            @PageOnly Optional<Diagnosis> diagnosis) {}
+
+    private final Cached<BrokerDirectory> brokers;
+    private final Cached<TopicDirectory> topics;
+    private final Cached<GroupDirectory> groups;
+    private final Cached<Diagnosis> diagnosis;
+    private final History history = new History();
+    private final Sampler sampler;
+
+    public OverviewPage(
+            Site site,
+            AdminClient admin,
+            Cached<BrokerDirectory> brokers,
+            Cached<TopicDirectory> topics,
+            Cached<GroupDirectory> groups) {
+        this.brokers = brokers;
+        this.topics = topics;
+        this.groups = groups;
+        this.diagnosis = site.cached(DIAGNOSIS_AGE, new Doctor(admin)::examine);
+        this.sampler = new Sampler(history, brokers, groups, diagnosis::forget);
+        site.onClose(sampler::close);
+        site.texts("overview");
+        site.script("charts.js");
+        site.stylesheet("overview.css");
+        site.view("/", Query.class, Overview.class, (call, query) -> overview(query))
+                .page("overview/page.jte")
+                .api("/overview", "Show the load of the cluster, now and in the last hours");
+        site.view(
+                        "/doctor",
+                        NoInput.class,
+                        JsonBody.class,
+                        (call, none) -> diagnosis.get().json(call.ui().locale()))
+                .api("Check the cluster, with the answer of 'mqadmin doctor --json'");
+    }
+
+    private Overview overview(Query query) {
+        sampler.watched();
+        // Starts all readings before it waits for any.
+        List.of(brokers, topics, groups, diagnosis).forEach(Cached::prepare);
+        BrokerDirectory allBrokers = brokers.get();
+        TopicDirectory allTopics = topics.get();
+        GroupDirectory allGroups = groups.get();
+        List<Topic> ofApplications =
+                allTopics.topics().stream()
+                        .filter(topic -> topic.kind() == Topic.Kind.APPLICATION)
+                        .toList();
+        Duration range = Duration.ofMinutes(query.minutes());
+        return new Overview(
+                allBrokers.brokers().size(),
+                allBrokers.down(),
+                allBrokers.inTps(),
+                allBrokers.outTps(),
+                allBrokers.fullestDisk(),
+                ofApplications.size(),
+                allGroups.groups().size(),
+                allGroups.groups().stream().mapToLong(Sampler::lag).sum(),
+                allGroups.groups().stream().mapToLong(it -> it.deadLetters().count()).sum(),
+                busiest(ofApplications),
+                mostBehind(allGroups.groups()),
+                new Chart(
+                        History.step(range).toMillis(),
+                        history.points(range, System.currentTimeMillis())),
+                allGroups.problems().isEmpty() ? allTopics.problems() : allGroups.problems(),
+                diagnosis.soon());
+    }
+
+    private static List<Topic> busiest(List<Topic> all) {
+        return all.stream()
+                .sorted(
+                        Comparator.comparingDouble((Topic topic) -> -topic.inTps().orElse(0))
+                                .thenComparingLong(topic -> -topic.messages().orElse(0)))
+                .limit(TOP_ROWS)
+                .toList();
+    }
+
+    private static List<Behind> mostBehind(List<GroupSummary> all) {
+        return all.stream()
+                .filter(group -> Sampler.lag(group) > 0)
+                .sorted(Comparator.comparingLong(Sampler::lag).reversed())
+                .limit(TOP_ROWS)
+                .map(it -> new Behind(it.group(), Sampler.lag(it), it.lag().oldestAgeMillis()))
+                .toList();
+    }
+}

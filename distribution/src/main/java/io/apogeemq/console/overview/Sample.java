@@ -1,0 +1,12 @@
+package io.apogeemq.console.overview;
+
+import io.apogeemq.console.api.Doc;
+import java.util.OptionalLong;
+
+/** The whole cluster at one time. A sum that lacks a broker is left out. */
+public record Sample(
+        long millis,
+        @Doc("Messages stored a second") double inTps,
+        @Doc("Messages delivered a second") double outTps,
+        @Doc("Messages that groups have not consumed") OptionalLong lag,
+        OptionalLong deadLetters) {}

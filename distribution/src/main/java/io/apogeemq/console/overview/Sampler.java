@@ -1,0 +1,121 @@
+package io.apogeemq.console.overview;
+
+import io.apogeemq.console.broker.Broker;
+import io.apogeemq.console.broker.BrokerDirectory;
+import io.apogeemq.console.frame.Cached;
+import io.apogeemq.console.group.GroupDirectory;
+import io.apogeemq.remoting.protocol.lag.GroupSummary;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fills the history, once for all visitors. The lag of all groups costs brokers more than their
+ * status, so it is read less often while nobody looks at the charts.
+ *
+ * <p>Threads: its own; {@link #watched} from any.
+ */
+final class Sampler {
+    private static final Logger log = LoggerFactory.getLogger(Sampler.class);
+    private static final Duration UNWATCHED_INTERVAL = Duration.ofSeconds(30);
+
+    private final History history;
+    private final Cached<BrokerDirectory> brokers;
+    private final Cached<GroupDirectory> groups;
+    private final Runnable onChange;
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(
+                    task -> {
+                        var sampler = new Thread(task, "console-sampler");
+                        sampler.setDaemon(true);
+                        return sampler;
+                    });
+
+    private volatile boolean isWatched;
+    private Optional<GroupDirectory> lastGroups = Optional.empty();
+    private long lastGroupsNanos;
+    private List<String> lastUp = List.of();
+
+    /**
+     * Starts sampling.
+     *
+     * @param onChange runs when a broker has come, gone or changed its role
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the task catches its failures
+    Sampler(
+            History history,
+            Cached<BrokerDirectory> brokers,
+            Cached<GroupDirectory> groups,
+            Runnable onChange) {
+        this.history = history;
+        this.brokers = brokers;
+        this.groups = groups;
+        this.onChange = onChange;
+        thread.scheduleWithFixedDelay(
+                this::trySample, 0, History.INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** The messages that groups have not consumed. Those of broadcasting groups are unknown. */
+    static long lag(GroupSummary group) {
+        return group.isBroadcasting() ? 0 : group.lag().behind();
+    }
+
+    /** Somebody has looked at the charts. */
+    void watched() {
+        isWatched = true;
+    }
+
+    void close() {
+        thread.shutdownNow();
+    }
+
+    private void trySample() {
+        try {
+            sample();
+        } catch (RuntimeException e) { // the chart gets a gap, and the pages say why
+            log.debug("no sample for the charts", e);
+            lastGroups = Optional.empty();
+        }
+    }
+
+    private void sample() {
+        BrokerDirectory all = brokers.get();
+        List<String> up =
+                all.brokers().stream()
+                        .filter(broker -> broker.state() == Broker.State.UP)
+                        .map(broker -> broker.address() + "#" + broker.brokerId())
+                        .toList();
+        if (!up.equals(lastUp)) {
+            lastUp = up;
+            onChange.run();
+        }
+        if (isWatched
+                || lastGroups.isEmpty()
+                || System.nanoTime() - lastGroupsNanos > UNWATCHED_INTERVAL.toNanos()) {
+            isWatched = false;
+            lastGroups = Optional.of(groups.get());
+            lastGroupsNanos = System.nanoTime();
+        }
+        history.add(
+                new Sample(
+                        System.currentTimeMillis(),
+                        all.inTps(),
+                        all.outTps(),
+                        sum(Sampler::lag),
+                        sum(group -> group.deadLetters().count())));
+    }
+
+    private OptionalLong sum(ToLongFunction<GroupSummary> figure) {
+        GroupDirectory all = lastGroups.orElseThrow();
+        return all.problems().isEmpty()
+                ? OptionalLong.of(all.groups().stream().mapToLong(figure).sum())
+                : OptionalLong.empty();
+    }
+}

@@ -1,0 +1,121 @@
+package io.apogeemq.console.topic;
+
+import io.apogeemq.admin.Targets;
+import io.apogeemq.admin.topic.DeleteTopic;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.console.api.Default;
+import io.apogeemq.console.api.Doc;
+import io.apogeemq.console.api.Range;
+import io.apogeemq.console.api.Required;
+import io.apogeemq.console.frame.Call;
+import io.apogeemq.console.frame.Link;
+import io.apogeemq.console.frame.Site;
+import io.apogeemq.http.HttpError;
+import io.apogeemq.remoting.protocol.route.BrokerData;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Creates and deletes topics. */
+public final class TopicChanges {
+    /** The values of the attribute {@code message.type}. */
+    public enum MessageType {
+        NORMAL,
+        FIFO,
+        DELAY,
+        TRANSACTION
+    }
+
+    /** A topic to create on every master of a cluster. */
+    public record Creation(
+            @Required String topic,
+            @Doc("On each broker") @Default("8") @Range(min = 1, max = 65_536) int queues,
+            Optional<MessageType> messageType,
+            @Doc("Needed if there are several") String cluster) {
+        public Creation {
+            Optional<String> problem = TopicName.problem(topic);
+            if (problem.isPresent()) {
+                throw new IllegalArgumentException(problem.get());
+            }
+        }
+    }
+
+    /** A topic to delete with its messages. */
+    public record Deletion(String topic, @Doc("The name again") @Required String confirm) {}
+
+    /** The addresses of the brokers that have made a change. */
+    public record Changed(String topic, List<String> brokers) {}
+
+    private final AdminClient admin;
+
+    public TopicChanges(Site site, AdminClient admin) {
+        this.admin = admin;
+        site.action("/topics", Creation.class, Changed.class, this::create)
+                .form((wanted, done) -> Link.topic(done.topic()).done("topic.created"))
+                .api("Create a topic");
+        site.action("/topics/{topic}/delete", Deletion.class, Changed.class, this::delete)
+                .form((wanted, done) -> Link.to("topics").done("topic.deleted"))
+                .api("Delete a topic, with its messages and the offsets of its groups");
+    }
+
+    private Changed create(Call call, Creation wanted) {
+        // Brokers would change the existing topic, and fewer queues would hide messages.
+        if (admin.topics().findRoute(wanted.topic()).isPresent()) {
+            throw new HttpError(409, call.ui().t("topic.exists", wanted.topic()));
+        }
+        Map<String, String> attributes =
+                wanted.messageType()
+                        .map(type -> Map.of(TopicConfig.ATTRIBUTE_MESSAGE_TYPE, type.name()))
+                        .orElse(Map.of());
+        int queues = wanted.queues();
+        TopicConfig config =
+                TopicConfig.of(wanted.topic(), queues, queues, QueuePermission.READ_WRITE)
+                        .withAttributes(attributes);
+        Targets targets = Targets.ofBrokers(masters(call, wanted.cluster()));
+        targets.each(address -> admin.topics().update(address, config));
+        targets.requireAll();
+        return new Changed(wanted.topic(), targets.addresses());
+    }
+
+    private List<BrokerNode> masters(Call call, String cluster) {
+        if (!cluster.isEmpty()) {
+            return admin.cluster().masters(cluster);
+        }
+        List<BrokerNode> masters = admin.cluster().masters();
+        List<String> clusters = masters.stream().map(BrokerNode::cluster).distinct().toList();
+        if (clusters.isEmpty()) {
+            throw new HttpError(503, call.ui().t("topic.noMaster"));
+        }
+        if (clusters.size() > 1) {
+            throw new HttpError(400, call.ui().t("topic.whichCluster", String.join(", ", clusters)));
+        }
+        return masters;
+    }
+
+    private Changed delete(Call call, Deletion wanted) {
+        String topic = wanted.topic();
+        if (!wanted.confirm().equals(topic)) {
+            throw new HttpError(400, call.ui().t("frame.typeName", topic));
+        }
+        var ownTopics = TopicDirectory.ownTopics(admin.cluster().brokers());
+        if (TopicDirectory.kind(topic, ownTopics) == Topic.Kind.SYSTEM) {
+            throw new HttpError(400, call.ui().t("topic.isSystem", topic));
+        }
+        List<BrokerData> brokers = admin.topics().route(topic).brokerDatas();
+        for (BrokerData broker : brokers) {
+            if (broker.masterAddress().isEmpty()) {
+                throw new HttpError(503, call.ui().t("topic.needsMaster", broker.brokerName()));
+            }
+        }
+        List<String> addresses = new ArrayList<>();
+        for (String cluster : brokers.stream().map(BrokerData::cluster).distinct().toList()) {
+            addresses.addAll(DeleteTopic.delete(admin, topic, cluster, () -> {}).addresses());
+        }
+        return new Changed(topic, addresses);
+    }
+}

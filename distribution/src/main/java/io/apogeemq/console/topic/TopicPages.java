@@ -1,0 +1,301 @@
+package io.apogeemq.console.topic;
+
+import io.apogeemq.admin.output.VersionText;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.console.api.Doc;
+import io.apogeemq.console.api.PageOnly;
+import io.apogeemq.console.frame.Cached;
+import io.apogeemq.console.frame.Page;
+import io.apogeemq.console.frame.Paging;
+import io.apogeemq.console.frame.Site;
+import io.apogeemq.console.group.GroupDirectory;
+import io.apogeemq.remoting.protocol.lag.GroupSummary;
+import io.apogeemq.remoting.protocol.lag.Lag;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
+import io.apogeemq.remoting.protocol.route.BrokerData;
+import io.apogeemq.remoting.protocol.route.QueueData;
+import io.apogeemq.remoting.protocol.route.TopicRouteData;
+import io.apogeemq.remoting.protocol.topic.TopicOffset;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** One topic: its queues, consumers, producers, settings and route. */
+public final class TopicPages {
+    private static final Map<String, Comparator<Queue>> QUEUE_COLUMNS =
+            Map.of(
+                    "queue",
+                    Comparator.comparing(Queue::brokerName).thenComparingInt(Queue::queueId),
+                    "messages",
+                    Comparator.comparingLong(Queue::messages),
+                    "written",
+                    Comparator.comparingLong(Queue::lastWriteMillis));
+    private static final Map<String, Comparator<Consumer>> CONSUMER_COLUMNS =
+            Map.of(
+                    "group", Comparator.comparing(Consumer::group),
+                    "lag", Comparator.comparingLong(Consumer::lag));
+    private static final Map<String, Comparator<Producer>> PRODUCER_COLUMNS =
+            Map.of(
+                    "group", Comparator.comparing(Producer::group),
+                    "client", Comparator.comparing(Producer::clientId));
+
+    /** A topic. */
+    public record Name(String topic) {}
+
+    /** A topic, and the page of one of its lists. */
+    public record Query(String topic, Paging paging) {}
+
+    /** One queue. */
+    public record Queue(
+            String brokerName,
+            int queueId,
+            long minOffset,
+            long maxOffset,
+            long messages,
+            @Doc("0 if it is empty") long lastWriteMillis) {}
+
+    /** The queues of a topic, and their sums. */
+    public record Queues(
+            long messages,
+            @Doc("Messages stored a second, over a minute") double inTps,
+            long lastWriteMillis,
+            @Doc("The messages of the fullest queue") long largestQueue,
+            Page<Queue> queues,
+            List<String> problems) {}
+
+    /** A consumer group, with its lag in this topic alone. */
+    public record Consumer(
+            String group,
+            OptionalLong members,
+            long lag,
+            OptionalLong oldestAgeMillis,
+            boolean paused,
+            @Doc("Its members keep their own offsets, so the lag means little")
+                    boolean broadcasting) {}
+
+    /** The groups of a topic. */
+    public record Consumers(Page<Consumer> consumers, List<String> problems) {}
+
+    /** A connected producer. */
+    public record Producer(
+            String group, String clientId, String address, String language, String version) {}
+
+    /** The producers that are connected to a topic's brokers, whatever they send to. */
+    public record Producers(Page<Producer> producers, List<String> problems) {}
+
+    /** The settings of a topic on one broker. */
+    public record Setting(
+            String brokerName,
+            int readQueueNums,
+            int writeQueueNums,
+            @Doc("Such as RW-") String perm,
+            boolean order,
+            SortedMap<String, String> attributes) {}
+
+    /** The settings of a topic on each of its brokers, and what a deletion would take away. */
+    public record Settings(
+            List<Setting> brokers,
+            List<String> problems,
+            @PageOnly long messages,
+            @PageOnly List<String> groups) {}
+
+    /** One broker name in the route that clients get. */
+    public record Hop(
+            String cluster,
+            String brokerName,
+            @Doc("By brokerId; 0 is the master") SortedMap<Long, String> addresses,
+            int readQueueNums,
+            int writeQueueNums,
+            String perm) {}
+
+    /** The route of a topic. */
+    public record Route(List<Hop> brokers, @Doc("The queues for ordered sends") String order) {}
+
+    private record Part(Map<MessageQueue, TopicOffset> queues, double inTps) {}
+
+    private final AdminClient admin;
+    private final Cached<GroupDirectory> groups;
+
+    public TopicPages(Site site, AdminClient admin, Cached<GroupDirectory> groups) {
+        this.admin = admin;
+        this.groups = groups;
+        String one = "/topics/{topic}";
+        site.view(one, Query.class, Queues.class, (call, in) -> queues(in))
+                .page("topic/queues.jte")
+                .api("Show the queues of a topic");
+        site.view(one + "/consumers", Query.class, Consumers.class, (call, in) -> consumers(in))
+                .page("topic/consumers.jte")
+                .api("List the consumer groups of a topic");
+        site.view(one + "/producers", Query.class, Producers.class, (call, in) -> producers(in))
+                .page("topic/producers.jte")
+                .api("List the producers that are connected to the brokers of a topic");
+        site.view(one + "/settings", Name.class, Settings.class, (call, in) -> settings(in.topic()))
+                .page("topic/settings.jte")
+                .api("Show the settings of a topic");
+        site.view(one + "/route", Name.class, Route.class, (call, in) -> route(in.topic()))
+                .page("topic/route.jte")
+                .api("Show the route of a topic");
+    }
+
+    private Queues queues(Query query) {
+        var brokers = TopicBrokers.ask(admin, query.topic(), it -> part(it, query.topic()));
+        List<Queue> all =
+                brokers.answers().stream()
+                        .flatMap(part -> part.queues().entrySet().stream())
+                        .map(row -> queue(row.getKey(), row.getValue()))
+                        .toList();
+        return new Queues(
+                all.stream().mapToLong(Queue::messages).sum(),
+                brokers.answers().stream().mapToDouble(Part::inTps).sum(),
+                all.stream().mapToLong(Queue::lastWriteMillis).max().orElse(0),
+                all.stream().mapToLong(Queue::messages).max().orElse(0),
+                query.paging().of(all, QUEUE_COLUMNS, "queue"),
+                brokers.problems());
+    }
+
+    private Part part(String address, String topic) {
+        return new Part(
+                admin.cluster().contents(address).queues(topic),
+                admin.cluster()
+                        .stats(address, "TOPIC_PUT_NUMS", topic)
+                        .map(stats -> stats.statsMinute().tps())
+                        .orElse(0.0));
+    }
+
+    private static Queue queue(MessageQueue queue, TopicOffset offsets) {
+        return new Queue(
+                queue.brokerName(),
+                queue.queueId(),
+                offsets.minOffset(),
+                offsets.maxOffset(),
+                offsets.maxOffset() - offsets.minOffset(),
+                Math.max(0, offsets.lastUpdateTimestamp()));
+    }
+
+    private Consumers consumers(Query query) {
+        String topic = query.topic();
+        var brokers = TopicBrokers.ask(admin, topic, it -> admin.backlog().onBroker(it, "", topic));
+        SortedMap<String, List<TopicLag>> lags =
+                brokers.answers().stream()
+                        .flatMap(List::stream)
+                        .collect(
+                                Collectors.groupingBy(
+                                        TopicLag::group, TreeMap::new, Collectors.toList()));
+        Map<String, OptionalLong> members = new HashMap<>();
+        for (GroupSummary group : groups.get().groups()) {
+            if (lags.containsKey(group.group()) || group.topics().contains(topic)) {
+                members.put(group.group(), group.members());
+                lags.putIfAbsent(group.group(), List.of()); // subscribed, but without an offset
+            }
+        }
+        List<Consumer> all = new ArrayList<>();
+        lags.forEach(
+                (group, parts) -> {
+                    Lag lag = Lag.sum(parts.stream().map(TopicLag::lag));
+                    all.add(
+                            new Consumer(
+                                    group,
+                                    members.getOrDefault(group, OptionalLong.empty()),
+                                    lag.behind(),
+                                    lag.oldestAgeMillis(),
+                                    parts.stream().anyMatch(TopicLag::isPaused),
+                                    parts.stream().anyMatch(TopicLag::isBroadcasting)));
+                });
+        return new Consumers(query.paging().of(all, CONSUMER_COLUMNS, "-lag"), brokers.problems());
+    }
+
+    private Producers producers(Query query) {
+        var brokers = TopicBrokers.ask(admin, query.topic(), admin.cluster()::producers);
+        Map<List<String>, Producer> byGroupAndId = new HashMap<>();
+        for (var table : brokers.answers()) {
+            for (var group : table.entrySet()) {
+                if (group.getKey().equals("CLIENT_INNER_PRODUCER")) {
+                    continue; // a part of every client of RocketMQ, also of consumers
+                }
+                for (var client : group.getValue()) {
+                    byGroupAndId.putIfAbsent(
+                            List.of(group.getKey(), client.clientId()),
+                            new Producer(
+                                    group.getKey(),
+                                    client.clientId(),
+                                    client.remoteAddress().replaceFirst("^/", ""),
+                                    client.language(),
+                                    VersionText.of(client.version())));
+                }
+            }
+        }
+        List<Producer> all =
+                byGroupAndId.values().stream().sorted(PRODUCER_COLUMNS.get("client")).toList();
+        return new Producers(query.paging().of(all, PRODUCER_COLUMNS, "group"), brokers.problems());
+    }
+
+    private Settings settings(String topic) {
+        Map<String, String> names = new HashMap<>();
+        for (BrokerData broker : admin.topics().route(topic).brokerDatas()) {
+            broker.brokerAddrs().values().forEach(it -> names.put(it, broker.brokerName()));
+        }
+        var brokers =
+                TopicBrokers.ask(
+                        admin,
+                        topic,
+                        address ->
+                                admin.cluster()
+                                        .contents(address)
+                                        .topic(topic)
+                                        .map(it -> setting(names.getOrDefault(address, address), it)));
+        return new Settings(
+                brokers.answers().stream()
+                        .flatMap(Optional::stream)
+                        .sorted(Comparator.comparing(Setting::brokerName))
+                        .toList(),
+                brokers.problems(),
+                queues(new Query(topic, new Paging(1, 1, ""))).messages(),
+                groups.get().groups().stream()
+                        .filter(group -> group.topics().contains(topic))
+                        .map(GroupSummary::group)
+                        .toList());
+    }
+
+    private static Setting setting(String brokerName, TopicConfig config) {
+        return new Setting(
+                brokerName,
+                config.readQueueNums(),
+                config.writeQueueNums(),
+                QueuePermission.text(config.perm()),
+                config.order(),
+                new TreeMap<>(config.attributes()));
+    }
+
+    private Route route(String topic) {
+        TopicRouteData route = admin.topics().route(topic);
+        Map<String, BrokerData> brokers = new HashMap<>();
+        route.brokerDatas().forEach(broker -> brokers.put(broker.brokerName(), broker));
+        return new Route(
+                route.queueDatas().stream()
+                        .filter(queues -> brokers.containsKey(queues.brokerName()))
+                        .map(queues -> hop(brokers.get(queues.brokerName()), queues))
+                        .sorted(Comparator.comparing(Hop::brokerName))
+                        .toList(),
+                route.orderTopicConf());
+    }
+
+    private static Hop hop(BrokerData broker, QueueData queues) {
+        return new Hop(
+                broker.cluster(),
+                broker.brokerName(),
+                broker.brokerAddrs(),
+                queues.readQueueNums(),
+                queues.writeQueueNums(),
+                QueuePermission.text(queues.perm()));
+    }
+}

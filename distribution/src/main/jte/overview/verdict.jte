@@ -1,0 +1,28 @@
+@import io.apogeemq.admin.finding.Diagnosis
+@import io.apogeemq.admin.finding.Verdict
+@import io.apogeemq.console.frame.Link
+@import io.apogeemq.console.frame.Ui
+@import io.apogeemq.console.overview.OverviewPage
+@param Ui ui
+@param OverviewPage.Overview view
+<%-- The doctor can't see a broker that the NameServers have forgotten, so those come first. --%>
+!{Diagnosis diagnosis = view.diagnosis().orElse(null);}
+!{Verdict verdict = diagnosis == null ? Verdict.INCOMPLETE : diagnosis.verdict();}
+!{boolean isDown = !view.brokersDown().isEmpty();}
+!{String tone = isDown ? "bad" : switch (verdict) { case HEALTHY -> "ok"; case INCOMPLETE -> "info"; case WARNING -> "warn"; case CRITICAL -> "bad"; };}
+<section class="card" id="verdict" data-live="${diagnosis == null ? 1 : 5}">
+  <div class="verdict ${tone}">
+    @template.ui.icon(name = tone)
+    @if(isDown)
+      <h2>${ui.t("overview.down", view.brokersDown().size())}</h2>
+      @for(var broker : view.brokersDown().subList(0, Math.min(5, view.brokersDown().size())))
+        <a href="${Link.broker(broker.brokerName()).url()}">${broker.brokerName()} · ${broker.address()}</a>
+      @endfor
+    @else
+      <h2>${diagnosis == null ? ui.t("overview.examining") : verdict.text(ui.locale())}</h2>
+    @endif
+  </div>
+  @if(diagnosis != null)
+    @template.ui.findings(ui = ui, diagnosis = diagnosis)
+  @endif
+</section>

@@ -1,0 +1,50 @@
+@import io.apogeemq.console.frame.Link
+@import io.apogeemq.console.frame.Ui
+@import io.apogeemq.console.topic.TopicPages
+@param Ui ui
+@param TopicPages.Query input
+@param TopicPages.Consumers view
+@template.topic.frame(ui = ui, topic = input.topic(), tab = "consumers", content = @`
+  <div id="consumers" data-live="5">
+    @template.ui.problems(ui = ui, problems = view.problems())
+    <section class="card">
+      @if(view.consumers().total() == 0)
+        @template.ui.empty(title = ui.t("topic.noConsumers"), content = @`<p>${ui.t("topic.noConsumers.hint")}</p>`)
+      @else
+        <div class="table-wrap">
+          <table aria-label="${ui.t("topic.tab.consumers")}">
+            <thead>
+            <tr>
+              @template.ui.sortable(ui = ui, page = view.consumers(), column = "group", text = ui.t("topic.group"))
+              <th scope="col" class="num">${ui.t("topic.members")}</th>
+              @template.ui.sortable(ui = ui, page = view.consumers(), column = "lag", text = ui.t("topic.lag"), numeric = true)
+              <th scope="col" class="num">${ui.t("topic.oldest")}</th>
+            </tr>
+            </thead>
+            <tbody>
+            @for(TopicPages.Consumer consumer : view.consumers().items())
+              <tr>
+                <th scope="row">
+                  <a href="${Link.group(consumer.group()).url()}">${consumer.group()}</a>
+                  @if(consumer.paused())
+                    @template.ui.badge(tone = "warn", text = ui.t("topic.paused"))
+                  @elseif(consumer.members().orElse(1) == 0)
+                    @template.ui.badge(text = ui.t("topic.offline"))
+                  @endif
+                  @if(consumer.broadcasting())
+                    @template.ui.badge(tone = "info", text = ui.t("topic.broadcasting"))
+                  @endif
+                </th>
+                <td class="num">${ui.number(consumer.members())}</td>
+                <td class="num">${consumer.broadcasting() ? Ui.UNKNOWN : ui.number(consumer.lag())}</td>
+                <td class="num">${consumer.lag() > 0 ? ui.duration(consumer.oldestAgeMillis()) : Ui.UNKNOWN}</td>
+              </tr>
+            @endfor
+            </tbody>
+          </table>
+        </div>
+        @template.ui.pager(ui = ui, page = view.consumers())
+      @endif
+    </section>
+  </div>
+`)

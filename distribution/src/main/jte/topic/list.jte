@@ -1,0 +1,104 @@
+@import io.apogeemq.console.frame.Link
+@import io.apogeemq.console.frame.Ui
+@import io.apogeemq.console.topic.Topic
+@import io.apogeemq.console.topic.TopicChanges
+@import io.apogeemq.console.topic.TopicListPage
+@import java.util.Locale
+@param Ui ui
+@param TopicListPage.Query input
+@param TopicListPage.Listing view
+@template.layout(ui = ui, title = ui.t("nav.topics"), actions = @`
+  @template.ui.opener(ui = ui, dialog = "create", text = ui.t("topic.create"))
+`, content = @`
+  @template.ui.filter(ui = ui, value = input.q(), label = ui.t("topic.filter"), more = @`
+    <select name="kind" aria-label="${ui.t("topic.kind")}">
+      @for(Topic.Kind kind : Topic.Kind.values())
+        !{String word = kind.name().toLowerCase(Locale.ROOT).replace('_', '-');}
+        <option value="${word}" selected="${kind == input.kind()}">${ui.t("topic.kind." + word)}</option>
+      @endfor
+    </select>
+  `)
+  <div id="topics" data-live="5">
+    @template.ui.problems(ui = ui, problems = view.problems())
+    <section class="card">
+      @if(view.topics().total() == 0 && input.q().isEmpty() && input.kind() == Topic.Kind.APPLICATION)
+        @template.ui.empty(title = ui.t("topic.none"), content = @`
+          @if(!view.clusters().isEmpty())
+            <p>${ui.t("topic.none.hint")}</p>
+            @template.ui.command(ui = ui, text = io.apogeemq.admin.finding.ShellWords.join(java.util.List.of("mqadmin", "updateTopic", "-n", ui.nameServers(), "-c", view.clusters().get(0), "-t", "orders")))
+          @endif
+        `)
+      @elseif(view.topics().total() == 0)
+        @template.ui.empty(title = ui.t("frame.noMatch"))
+      @else
+        <div class="table-wrap">
+          <table aria-label="${ui.t("nav.topics")}">
+            <thead>
+            <tr>
+              @template.ui.sortable(ui = ui, page = view.topics(), column = "name", text = ui.t("topic.name"))
+              <th scope="col" class="num">${ui.t("nav.brokers")}</th>
+              @template.ui.sortable(ui = ui, page = view.topics(), column = "queues", text = ui.t("topic.tab.queues"), numeric = true)
+              @template.ui.sortable(ui = ui, page = view.topics(), column = "messages", text = ui.t("topic.messages"), numeric = true)
+              @template.ui.sortable(ui = ui, page = view.topics(), column = "in", text = ui.t("frame.in"), numeric = true)
+            </tr>
+            </thead>
+            <tbody>
+            @for(Topic topic : view.topics().items())
+              <tr>
+                <th scope="row">
+                  <a href="${Link.topic(topic.name()).url()}">${topic.name()}</a>
+                  @if(!topic.messageType().isEmpty() && !topic.messageType().equals("NORMAL"))
+                    @template.ui.badge(text = topic.messageType())
+                  @endif
+                  @if(topic.writeQueues() == 0)
+                    @template.ui.badge(tone = "warn", text = ui.t("topic.notWritable"))
+                  @endif
+                  @if(topic.readQueues() == 0)
+                    @template.ui.badge(tone = "warn", text = ui.t("topic.notReadable"))
+                  @endif
+                </th>
+                <td class="num">${topic.brokers()}</td>
+                <td class="num">${topic.readQueues() == topic.writeQueues() ? ui.number(topic.writeQueues()) : ui.t("topic.readWrite", topic.readQueues(), topic.writeQueues())}</td>
+                <td class="num">${ui.number(topic.messages())}</td>
+                <td class="num ${topic.inTps().orElse(0) > 0 ? "" : "muted"}">${topic.inTps().isPresent() ? ui.rate(topic.inTps().getAsDouble()) : Ui.UNKNOWN}</td>
+              </tr>
+            @endfor
+            </tbody>
+          </table>
+        </div>
+        @template.ui.pager(ui = ui, page = view.topics())
+      @endif
+    </section>
+    @if(view.topics().items().stream().anyMatch(topic -> topic.messages().isEmpty()))
+      <p class="muted">${ui.t("topic.notCounted")}</p>
+    @endif
+  </div>
+  @template.ui.dialog(ui = ui, id = "create", title = ui.t("topic.create"), action = "/topics", submit = ui.t("topic.create.submit"), content = @`
+    <label class="field"><span>${ui.t("topic.name")}</span>
+      <input name="topic" required maxlength="127" autocomplete="off">
+      <small>${ui.t("topic.name.hint")}</small>
+    </label>
+    <div class="fields">
+      <label class="field"><span>${ui.t("topic.queuesPerBroker")}</span>
+        <input name="queues" type="number" value="8" min="1" max="65536" required>
+      </label>
+      <label class="field"><span>${ui.t("topic.messageType")}</span>
+        <select name="messageType">
+          <option value="">${ui.t("topic.messageType.any")}</option>
+          @for(TopicChanges.MessageType type : TopicChanges.MessageType.values())
+            <option>${type.name()}</option>
+          @endfor
+        </select>
+      </label>
+    </div>
+    @if(view.clusters().size() > 1)
+      <label class="field"><span>${ui.t("topic.cluster")}</span>
+        <select name="cluster">
+          @for(String cluster : view.clusters())
+            <option>${cluster}</option>
+          @endfor
+        </select>
+      </label>
+    @endif
+  `)
+`)
