@@ -23,10 +23,7 @@
     <section class="card">
       @if(view.topics().total() == 0 && input.q().isEmpty() && input.kind() == Topic.Kind.APPLICATION)
         @template.ui.empty(title = ui.t("topic.none"), content = @`
-          @if(!view.clusters().isEmpty())
-            <p>${ui.t("topic.none.hint")}</p>
-            @template.ui.command(ui = ui, text = io.apogeemq.admin.finding.ShellWords.join(java.util.List.of("mqadmin", "updateTopic", "-n", ui.nameServers(), "-c", view.clusters().get(0), "-t", "orders")))
-          @endif
+          <p>${ui.t("topic.none.hint")}</p>
         `)
       @elseif(view.topics().total() == 0)
         @template.ui.empty(title = ui.t("frame.noMatch"))

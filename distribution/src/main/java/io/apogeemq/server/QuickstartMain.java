@@ -1,13 +1,17 @@
 package io.apogeemq.server;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.MetricsKeys;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.common.config.ConfigResolver;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.io.StateDirectory;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.console.Console;
+import io.apogeemq.console.ConsoleConfig;
 import io.apogeemq.store.StoreException;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -57,7 +61,7 @@ public final class QuickstartMain {
             """
             usage: quickstart [options]
                   --messages N   number of messages to send and receive (default 200000)
-                  --keep         leave the servers running until Ctrl-C
+                  --keep         leave the servers running until Ctrl-C, with the web console
                   --freePorts    use any free ports instead of the default ones
               -h, --help         print this and exit
             """;
@@ -143,12 +147,26 @@ public final class QuickstartMain {
             servers.server.bootLines().forEach(out::println);
             int exitCode = stream(servers.server.nameServerAddress(), messages);
             if (isKept) {
-                out.println("The servers are running; Ctrl-C stops them. For clients and mqadmin:");
-                out.println("  export NAMESRV_ADDR=" + servers.server.nameServerAddress());
-                out.flush();
-                servers.awaitClosed();
+                keep(servers, wantsFreePorts ? 0 : ConsoleConfig.DEFAULT_PORT);
             }
             return exitCode;
+        }
+    }
+
+    private void keep(Servers servers, int consolePort) throws InterruptedException {
+        String nameServer = servers.server.nameServerAddress();
+        try (Console console =
+                ConsoleOptions.startAnywhere(
+                        ConsoleConfig.onLoopback(consolePort),
+                        nameServer,
+                        warning -> err.println("warning: " + warning))) {
+            console.wake();
+            out.println(ConsoleOptions.line(console));
+            servers.server.metricsLine().ifPresent(out::println);
+            out.println("The servers are running; Ctrl-C stops them. For clients and mqadmin:");
+            out.println("  export NAMESRV_ADDR=" + nameServer);
+            out.flush();
+            servers.awaitClosed();
         }
     }
 
@@ -158,10 +176,12 @@ public final class QuickstartMain {
                         && isFree(StandaloneMain.DEFAULT_NAME_SERVER_PORT)
                         && isFree(BROKER_PORT)
                         && isFree(BROKER_PORT - 2);
+        ConfigResolver resolver = BrokerConfigKeys.SCHEMA.resolver();
+        if (!usualPortsAreFree) {
+            resolver.fallback("quickstart", MetricsKeys.PORT, "0");
+        }
         ConfigValues values =
-                BrokerConfigKeys.SCHEMA
-                        .resolver()
-                        .words(
+                resolver.words(
                                 List.of(
                                         "brokerName=quickstart",
                                         "bindAddress=" + LOOPBACK,
@@ -173,7 +193,7 @@ public final class QuickstartMain {
         boolean isStarted = false;
         try {
             StandaloneServer server =
-                    StandaloneServer.start(
+                    StandaloneServer.startMonitored(
                             directory,
                             usualPortsAreFree ? StandaloneMain.DEFAULT_NAME_SERVER_PORT : 0,
                             values,

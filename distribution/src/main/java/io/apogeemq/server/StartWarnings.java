@@ -28,6 +28,11 @@ final class StartWarnings {
         return values.keysWithoutEffect().stream().map(key -> "# without effect: " + key).toList();
     }
 
+    void add(String line) {
+        log.warn(line);
+        lines.add(line);
+    }
+
     void check(ConfigValues values) {
         values.warning().ifPresent(lines::add);
     }
@@ -56,8 +61,7 @@ final class StartWarnings {
                             "'%s' has data in RocketMQ's default place, which is not the default here;"
                                     + " to use it set %s=%1$s, or set another path to silence this",
                             data, key);
-            log.warn(line);
-            lines.add(line);
+            add(line);
         }
     }
 

@@ -60,7 +60,8 @@ public final class Guard {
                     421,
                     "the console does not answer to the name '"
                             + name
-                            + "'; use its IP address, or add the name to APOGEE_CONSOLE_HOSTS");
+                            + "'; use its IP address, or start it with --hosts NAME"
+                            + " (mqstandalone: --consoleHosts)");
         }
         boolean isReading = request.method().equals("GET") || request.method().equals("HEAD");
         if (!isOwn(request, isReading) && !(isReading && isFollowedLink(request))) {
