@@ -51,7 +51,11 @@ record ConsoleOptions(String port, String bind, String hosts, String readOnly) {
         for (String name : names) {
             if (!name.matches("[\\w.-]+")) {
                 throw new ParseException(
-                        "--" + hosts + " takes host names without scheme and port, not '" + name + "'");
+                        "--"
+                                + hosts
+                                + " takes host names without scheme and port, not '"
+                                + name
+                                + "'");
             }
         }
         return new ConsoleConfig(

@@ -52,13 +52,15 @@ public record Broker(
                     row.inRate(),
                     row.outRate(),
                     disk < 0 ? OptionalDouble.empty() : OptionalDouble.of(disk),
-                    row.number("commitLogMaxOffset") - Math.max(0, row.number("commitLogMinOffset")),
+                    row.number("commitLogMaxOffset")
+                            - Math.max(0, row.number("commitLogMinOffset")),
                     Math.max(0, row.number("earliestMessageTimeStamp")));
         }
     }
 
     /** How far a slave is behind its master. RocketMQ's brokers tell only the bytes. */
-    public record Following(Optional<Boolean> inSync, long bytesBehind, OptionalLong millisBehind) {}
+    public record Following(
+            Optional<Boolean> inSync, long bytesBehind, OptionalLong millisBehind) {}
 
     public boolean isMaster() {
         return new BrokerNode(cluster, brokerName, brokerId, address).isMaster();

@@ -54,7 +54,9 @@ public final class BrokerCensus {
                         .filter(reply -> reply.node().isMaster())
                         .collect(
                                 Collectors.toMap(
-                                        it -> it.node().brokerName(), it -> it, (one, same) -> one));
+                                        it -> it.node().brokerName(),
+                                        it -> it,
+                                        (one, same) -> one));
         List<Broker> listed = replies.stream().map(it -> broker(it, masters, nowMillis)).toList();
         return new BrokerDirectory(withGone(listed, nowMillis));
     }

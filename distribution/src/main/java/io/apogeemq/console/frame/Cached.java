@@ -73,7 +73,8 @@ public final class Cached<T> {
         }
         try {
             try {
-                long waitNanos = Math.max(restOfMomentNanos, usable == null ? patience.toNanos() : 0);
+                long waitNanos =
+                        Math.max(restOfMomentNanos, usable == null ? patience.toNanos() : 0);
                 return Optional.of(coming.get(waitNanos, TimeUnit.NANOSECONDS));
             } catch (TimeoutException slow) {
                 return usable == null ? Optional.empty() : Optional.of(usable.get());

@@ -92,7 +92,8 @@ public final class TopicChanges {
             throw new HttpError(503, call.ui().t("topic.noMaster"));
         }
         if (clusters.size() > 1) {
-            throw new HttpError(400, call.ui().t("topic.whichCluster", String.join(", ", clusters)));
+            throw new HttpError(
+                    400, call.ui().t("topic.whichCluster", String.join(", ", clusters)));
         }
         return masters;
     }

@@ -252,7 +252,12 @@ public final class TopicPages {
                                 admin.cluster()
                                         .contents(address)
                                         .topic(topic)
-                                        .map(it -> setting(names.getOrDefault(address, address), it)));
+                                        .map(
+                                                it ->
+                                                        setting(
+                                                                names.getOrDefault(
+                                                                        address, address),
+                                                                it)));
         return new Settings(
                 brokers.answers().stream()
                         .flatMap(Optional::stream)

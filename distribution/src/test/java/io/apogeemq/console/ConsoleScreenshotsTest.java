@@ -1,0 +1,93 @@
+package io.apogeemq.console;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Photographs every page of a busy cluster into {@code target/screenshots}: light, dark, in Chinese
+ * and narrow. {@code -Dconsole.screenshots=SECONDS} is how long the charts fill before, and {@code
+ * -Dconsole.pages=REGEX} chooses pictures by name.
+ */
+@EnabledIfSystemProperty(named = "console.screenshots", matches = "\\d+")
+class ConsoleScreenshotsTest {
+    private static final Path FOLDER = Path.of("target", "screenshots");
+
+    @Test
+    void everyPageRendersWithoutAnError(@TempDir Path home) throws Exception {
+        try (var browser = new Browser();
+                var cluster = new ConsoleCluster(home, "traceTopicEnable=true")) {
+            cluster.startBroker("broker-b", "traceTopicEnable=true");
+            for (String name : new String[] {"broker-a", "broker-b"}) {
+                cluster.startBroker(
+                        name + "-s", "brokerName=" + name, "brokerId=1", "brokerRole=SLAVE");
+            }
+            try (var shop = new Shop(cluster)) {
+                cluster.console().wake();
+                Instant end = Instant.now().plusSeconds(Long.getLong("console.screenshots"));
+                String id = shop.tradeUntil(() -> Instant.now().isAfter(end));
+                var isDone = new AtomicBoolean();
+                var more = CompletableFuture.runAsync(() -> shop.tradeUntil(isDone::get));
+                try {
+                    pages(id).forEach((name, path) -> photograph(browser, cluster, name, path));
+                } finally {
+                    isDone.set(true);
+                    more.get(1, TimeUnit.MINUTES);
+                }
+            }
+        }
+    }
+
+    private static Map<String, String> pages(String messageId) {
+        Map<String, String> pages = new LinkedHashMap<>();
+        pages.put("overview", "/?minutes=15");
+        pages.put("tail", "/topics/orders/tail");
+        pages.put("message", "/messages/" + messageId + "?topic=orders");
+        pages.put("search", "/search?q=order");
+        for (String path :
+                ("topics topics/orders topics/orders/messages topics/orders/send"
+                                + " topics/orders/consumers topics/orders/producers"
+                                + " topics/orders/settings topics/orders/route messages groups"
+                                + " groups/warehouse-export groups/billing/members"
+                                + " groups/warehouse-export/reset dlq dlq/billing brokers"
+                                + " brokers/broker-a brokers/broker-a/status timers transactions"
+                                + " copy-jobs topics/unknown")
+                        .split(" ", -1)) {
+            pages.put(path.replace('/', '-'), "/" + path);
+        }
+        return pages;
+    }
+
+    private static void photograph(
+            Browser browser, ConsoleCluster cluster, String page, String path) {
+        for (String look : new String[] {"light", "dark", "zh", "narrow"}) {
+            String name = page + "-" + look;
+            if (!name.matches(System.getProperty("console.pages", ".*"))) {
+                continue;
+            }
+            browser.preferDark(look.equals("dark"));
+            browser.resize(look.equals("narrow") ? 390 : 1360, 900);
+            String language =
+                    (path.contains("?") ? "&" : "?") + "lang=" + (look.equals("zh") ? "zh" : "en");
+            browser.open(cluster.console().url() + path + language);
+            browser.await("#verdict[data-live='1'], .htmx-request", List::isEmpty);
+            if (page.equals("tail")) {
+                browser.await("tbody tr", rows -> !rows.isEmpty());
+            }
+            browser.screenshot(FOLDER.resolve(name + ".png"));
+            if (!browser.texts("main [data-open]").isEmpty() && look.equals("light")) {
+                browser.click("main [data-open]");
+                browser.screenshot(FOLDER.resolve(name + "-dialog.png"));
+            }
+            browser.assertNoErrors();
+        }
+    }
+}
