@@ -150,22 +150,29 @@ class ApacheCommandsIT {
                         .arrayOrEmpty("messages")
                         .toObjects(it -> it.requireLong("storeTimestamp"));
         String span = "span broker-a 0 min=" + stored.get(0) + " max=" + stored.get(1);
-        String group = cluster.nameServer() + " orders billing";
-        apache.awaitPrinted(
-                span + " consumed=" + stored.get(0) + " waiting=true", "@inspect " + group);
-        apache.awaitPrinted("No Any Consumer online", "@inspect " + group);
+        awaitInspected(
+                span + " consumed=" + stored.get(0) + " waiting=true", "No Any Consumer online");
 
-        apache.run("@consume " + group);
+        apache.run("@consume " + cluster.nameServer() + " orders billing");
 
-        apache.awaitPrinted("offset broker-a 0 2", "@inspect " + group);
-        apache.awaitPrinted(
-                span + " consumed=" + stored.get(1) + " waiting=false", "@inspect " + group);
+        awaitInspected(
+                span + " consumed=" + stored.get(1) + " waiting=false", "offset broker-a 0 2");
         JsonObject member =
                 cluster.json("consumerStatus -g billing")
                         .arrayOrEmpty("members")
                         .toObjects(it -> it)
                         .get(0);
         assertEquals("*", member.requireObject("subscriptions").requireString("orders"));
+    }
+
+    private static void awaitInspected(String span, String members) {
+        String command = "@inspect " + cluster.nameServer() + " orders billing";
+        Deadline.await(
+                () -> {
+                    String printed = apache.run(command);
+                    return printed.contains(span) && printed.contains(members);
+                },
+                () -> "no '" + span + "' and '" + members + "' in " + apache.run(command));
     }
 
     private static String at(String command) {

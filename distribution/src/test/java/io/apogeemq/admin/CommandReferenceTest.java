@@ -45,11 +45,24 @@ class CommandReferenceTest {
             }
         }
 
+        expected.append(
+                "\n## Not offered\n\n| RocketMQ's command or option | why, and what to use |\n|---|---|\n");
+        for (NotOffered.Reason reason : NotOffered.COMMANDS) {
+            expected.append(missing(String.join("`, `", reason.names()), reason.text()));
+        }
+        for (NotOffered.MissingOption option : NotOffered.OPTIONS) {
+            expected.append(missing(option.command() + " --" + option.longName(), option.reason()));
+        }
+
         if (Boolean.getBoolean("docs.write")) {
             Files.writeString(REFERENCE, expected);
         }
 
         assertEquals(expected.toString(), Files.readString(REFERENCE));
+    }
+
+    private static String missing(String names, String reason) {
+        return "| `" + names + "` | " + reason.replaceAll("'(mq[^']+)'", "`$1`") + " |\n";
     }
 
     private static String row(Command command) {

@@ -20,6 +20,7 @@ public final class Tools {
         Witness.say("@ready");
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             run(line.split(" "));
+            Witness.say(""); // some commands don't end their last line
             Witness.say("@done");
         }
         System.exit(0);
