@@ -78,6 +78,16 @@ public final class ServerProcess implements AutoCloseable {
                 host, install, folder, "n0", port, "n0-" + host.ip() + ":" + port, javaOptions);
     }
 
+    /** The same on this host, with settings. */
+    public static ServerProcess controller(
+            Install install, Path folder, Map<String, String> settings) {
+        int port = TestPorts.next();
+        Map<String, String> all = new TreeMap<>(settings);
+        all.put("controllerDLegerPeers", "n0-" + Host.LOCAL.ip() + ":" + port);
+        all.put("controllerStorePath", folder.resolve("store").toString());
+        return new ServerProcess(Host.LOCAL, install, "mqcontroller", folder, port, all, "").start();
+    }
+
     /** One of several controllers, which {@code peers} lists with this id and port. */
     public static ServerProcess controller(
             Host host,

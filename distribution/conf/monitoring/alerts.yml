@@ -1,0 +1,191 @@
+# Alert rules for Prometheus. docs/operating/monitoring.md explains them; adjust the thresholds to your traffic.
+groups:
+  - name: apogeemq-servers
+    rules:
+      - alert: ApogeeServerDown
+        expr: up == 0 and on (job, instance) last_over_time(apogee_build_info[1d])
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: The server at {{ $labels.instance }} does not answer scrapes
+          description: Start it, or see its log for why it stopped.
+
+      - alert: ApogeeServerNotReady
+        expr: apogee_server_ready == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The server at {{ $labels.instance }} is not ready
+          description: Its /readyz gives the reason.
+
+      - alert: ApogeeNoMaster
+        expr: max by (cluster, broker_name) (apogee_nameserver_masters) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No NameServer knows a master of {{ $labels.broker_name }}
+          description: >-
+            Its queues take no messages. Start the master; with a controller, see mqadmin getSyncStateSet. For a
+            broker that was retired, silence this for a day.
+
+      - alert: ApogeeNoControllerLeader
+        expr: max by (job, group) (role{otel_scope_name="controller"}) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The controllers of {{ $labels.group }} have no leader
+          description: No failed master is replaced. A majority of the controllers must run and reach each other.
+
+      - alert: ApogeeRegistryNearlyFull
+        expr: apogee_nameserver_registry_usage_ratio > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The NameServer at {{ $labels.instance }} is near its limit of {{ $labels.resource }}
+          description: At the limit, more topics get no route. Delete unused topics, or give it more heap.
+
+      - alert: ApogeeTasksFail
+        expr: apogee_failing_tasks > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Broker {{ $labels.node_id }} at {{ $labels.instance }} has failing background tasks
+          description: mqadmin brokerStatus names them.
+
+      - alert: ApogeeRequestsQueueUp
+        expr: rocketmq_processor_watermark > 100
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Broker {{ $labels.node_id }} at {{ $labels.instance }} has {{ $value }} waiting {{ $labels.processor }}
+            requests
+          description: >-
+            Sends wait for the disk, the slaves or a quota; pulls wait for the disk. mqadmin brokerStatus shows
+            which.
+
+  - name: apogeemq-messages
+    rules:
+      - alert: ApogeeConsumerLags
+        expr: >-
+          max by (cluster, consumer_group, topic)
+          (rocketmq_consumer_lag_latency_milliseconds{is_system="false", is_retry="false"}) / 1000 > 600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Group {{ $labels.consumer_group }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}
+          description: mqadmin explainConsumer -g {{ $labels.consumer_group }} says why.
+
+      - alert: ApogeeConsumerLostMessages
+        expr: sum by (cluster, consumer_group, topic) (apogee_consumer_lost_messages) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            Retention deleted {{ $value }} messages of {{ $labels.topic }} that group {{ $labels.consumer_group }}
+            had not consumed
+          description: >-
+            Speed the group up, or keep messages longer (fileReservedTime, disk space). Delete a group that nobody
+            uses.
+
+      - alert: ApogeeDeadLettersGrow
+        expr: sum by (cluster, consumer_group) (increase(rocketmq_send_to_dlq_messages_total[10m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Group {{ $labels.consumer_group }} has produced dead letters in the last 10 minutes
+          description: >-
+            Look at them in the console or with mqadmin listDeadLetters; redrive them when the cause is fixed.
+
+      - alert: ApogeeTransactionStaysOpen
+        expr: apogee_half_message_age_seconds > 180
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Broker {{ $labels.node_id }} at {{ $labels.instance }} has a transaction that is open for
+            {{ $value | humanizeDuration }}
+          description: No producer of its group answers the checks with a decision. See mqadmin transactionList.
+
+      - alert: ApogeeTimersAreLate
+        expr: rocketmq_timer_dequeue_latency_milliseconds / 1000 > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Broker {{ $labels.node_id }} at {{ $labels.instance }} delivers timed messages
+            {{ $value | humanizeDuration }} late
+          description: More are due than it can write, or it takes no messages.
+
+  - name: apogeemq-store
+    rules:
+      - alert: ApogeeDiskAbove75
+        expr: 1 - apogee_volume_free_bytes / apogee_volume_size_bytes > 0.75
+        for: 15m
+        labels: {severity: info}
+        annotations:
+          summary: >-
+            The disk of {{ $labels.dir }} at {{ $labels.instance }} is {{ $value | humanizePercentage }} full
+          description: With default settings, expired files are deleted at any hour.
+
+      - alert: ApogeeDiskAbove85
+        expr: 1 - apogee_volume_free_bytes / apogee_volume_size_bytes > 0.85
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The disk of {{ $labels.dir }} at {{ $labels.instance }} is {{ $value | humanizePercentage }} full
+          description: >-
+            With default settings, the oldest messages are deleted before they expire, consumed or not. Add space.
+
+      - alert: ApogeeDiskAbove90
+        expr: 1 - apogee_volume_free_bytes / apogee_volume_size_bytes > 0.90
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            The disk of {{ $labels.dir }} at {{ $labels.instance }} is {{ $value | humanizePercentage }} full
+          description: With default settings, the broker refuses messages. Add space.
+
+      - alert: ApogeeStoreNotWritable
+        expr: apogee_store_writable == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Broker {{ $labels.node_id }} at {{ $labels.instance }} takes no messages
+          description: Its disk is full or has failed; its /readyz gives the reason.
+
+      - alert: ApogeeFlushIsBehind
+        expr: rocketmq_storage_flush_behind_bytes > 256 * 1024 * 1024
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Broker {{ $labels.node_id }} at {{ $labels.instance }} has not flushed {{ $value | humanize1024 }}B
+          description: A power cut would lose them. The disk is too slow for the traffic.
+
+      - alert: ApogeeDispatchIsBehind
+        expr: rocketmq_storage_dispatch_behind_bytes > 64 * 1024 * 1024
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Broker {{ $labels.node_id }} at {{ $labels.instance }} has {{ $value | humanize1024 }}B that consumers
+            cannot see yet
+          description: The broker lacks CPU, or its disk is slow.
+
+  - name: apogeemq-replication
+    rules:
+      - alert: ApogeeReplicaLags
+        expr: apogee_replica_lag_seconds > 30
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Slave {{ $labels.replica }} of {{ $labels.node_id }} is {{ $value | humanizeDuration }} behind
+          description: Check its disk and the network; see mqadmin haStatus.
+
+      - alert: ApogeeSlaveDisconnected
+        expr: apogee_slave_connected == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Broker {{ $labels.node_id }} at {{ $labels.instance }} is a slave that follows no master
+          description: mqadmin haStatus and its log say why.

@@ -1,0 +1,75 @@
+package io.apogeemq.e2e.monitoring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.OsProcess;
+import io.apogeemq.remoting.json.JsonValue;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.server.TestPorts;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** A Prometheus server on the loopback address, which scrapes twice a second. */
+final class Prometheus implements AutoCloseable {
+    private final int port = TestPorts.next();
+    private final OsProcess process;
+
+    Prometheus(Path program, Path folder, Path rules, List<Integer> targets) throws IOException {
+        String config =
+                """
+                global: {scrape_interval: 500ms, evaluation_interval: 500ms}
+                rule_files: ['%s']
+                scrape_configs: [{job_name: test, static_configs: [{targets: %s}]}]
+                """
+                        .formatted(
+                                rules,
+                                targets.stream().map(it -> "'127.0.0.1:" + it + "'").toList());
+        Files.createDirectories(folder);
+        Files.writeString(folder.resolve("prometheus.yml"), config);
+        process =
+                OsProcess.start(
+                        "prometheus",
+                        folder,
+                        Map.of(),
+                        List.of(
+                                program.toString(),
+                                "--config.file=prometheus.yml",
+                                "--storage.tsdb.path=data",
+                                "--web.listen-address=127.0.0.1:" + port));
+    }
+
+    void awaitReady() {
+        Deadline.await(() -> Http.get(port, "/-/ready").status() == 200, process::toString);
+    }
+
+    /** Whether the query has a result that is a number. */
+    boolean hasData(String query) throws IOException, InterruptedException {
+        Http.Answer answer =
+                Http.get(port, "/api/v1/query?query=" + URLEncoder.encode(query, UTF_8));
+        assertEquals(200, answer.status(), () -> query + ": " + answer.text());
+        return WireJson.object(answer.text().getBytes(UTF_8))
+                .requireObject("data")
+                .arrayOrEmpty("result")
+                .toObjects(series -> series.arrayOrEmpty("value").toList(it -> it).get(1))
+                .stream()
+                .map(JsonValue::asString)
+                .anyMatch(value -> !value.equals("NaN"));
+    }
+
+    void assertThatNoRuleFails() throws IOException, InterruptedException {
+        String rules = Http.get(port, "/api/v1/rules").text();
+        assertTrue(rules.contains("\"health\":\"ok\"") && !rules.contains("lastError"), rules);
+    }
+
+    @Override
+    public void close() {
+        process.close();
+    }
+}

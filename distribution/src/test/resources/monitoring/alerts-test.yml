@@ -1,0 +1,215 @@
+# For promtool test rules. Each alert fires for the series called "bad", and stays quiet for all others.
+rule_files:
+  - alerts.yml
+
+tests:
+  - name: ApogeeServerDown
+    interval: 1m
+    input_series:
+      - {series: 'up{instance="bad"}', values: 1 0x30}
+      - {series: 'apogee_build_info{instance="bad"}', values: 1}
+      - {series: 'up{instance="good"}', values: 1x30}
+      - {series: 'apogee_build_info{instance="good"}', values: 1x30}
+      - {series: 'up{instance="another product"}', values: 0x30}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeServerDown", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - name: ApogeeServerNotReady
+    interval: 1m
+    input_series:
+      - {series: 'apogee_server_ready{instance="bad"}', values: 0x30}
+      - {series: 'apogee_server_ready{instance="good"}', values: 0x10 1x20}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeServerNotReady", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - name: ApogeeNoMaster
+    interval: 1m
+    input_series:
+      - {series: 'apogee_nameserver_masters{broker_name="bad",instance="1"}', values: 1 0x30}
+      - {series: 'apogee_nameserver_masters{broker_name="good",instance="1"}', values: 0x30}
+      - {series: 'apogee_nameserver_masters{broker_name="good",instance="2"}', values: 1x30}
+    promql_expr_test:
+      - expr: count by (broker_name) (ALERTS{alertname="ApogeeNoMaster", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{broker_name="bad"}', value: 1}]
+
+  - name: ApogeeNoControllerLeader
+    interval: 1m
+    input_series:
+      - {series: 'role{otel_scope_name="controller",group="bad",peer_id="n0"}', values: 0x30}
+      - {series: 'role{otel_scope_name="controller",group="good",peer_id="n0"}', values: 0x30}
+      - {series: 'role{otel_scope_name="controller",group="good",peer_id="n1"}', values: 1x30}
+    promql_expr_test:
+      - expr: count by (group) (ALERTS{alertname="ApogeeNoControllerLeader", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{group="bad"}', value: 1}]
+
+  - name: ApogeeRegistryNearlyFull
+    interval: 1m
+    input_series:
+      - {series: 'apogee_nameserver_registry_usage_ratio{instance="bad"}', values: 0.91x30}
+      - {series: 'apogee_nameserver_registry_usage_ratio{instance="good"}', values: 0.89x30}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeRegistryNearlyFull", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - name: ApogeeTasksFail
+    interval: 1m
+    input_series:
+      - {series: 'apogee_failing_tasks{instance="bad"}', values: 1x30}
+      - {series: 'apogee_failing_tasks{instance="good"}', values: 0x18 1 0x10}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeTasksFail", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - name: ApogeeRequestsQueueUp
+    interval: 1m
+    input_series:
+      - {series: 'rocketmq_processor_watermark{instance="bad"}', values: 101x30}
+      - {series: 'rocketmq_processor_watermark{instance="good"}', values: 0x18 500x10}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeRequestsQueueUp", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - name: ApogeeConsumerLags
+    interval: 1m
+    input_series:
+      - {series: 'rocketmq_consumer_lag_latency_milliseconds{consumer_group="bad",is_system="false",is_retry="false"}', values: 0+60000x30}
+      - {series: 'rocketmq_consumer_lag_latency_milliseconds{consumer_group="good",is_system="false",is_retry="false"}', values: 590000x30}
+    promql_expr_test:
+      - expr: count by (consumer_group) (ALERTS{alertname="ApogeeConsumerLags", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{consumer_group="bad"}', value: 1}]
+
+  - name: ApogeeConsumerLostMessages
+    interval: 1m
+    input_series:
+      - {series: 'apogee_consumer_lost_messages{consumer_group="bad"}', values: 5x30}
+      - {series: 'apogee_consumer_lost_messages{consumer_group="good"}', values: 5x3 stale}
+    promql_expr_test:
+      - expr: count by (consumer_group) (ALERTS{alertname="ApogeeConsumerLostMessages", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{consumer_group="bad"}', value: 1}]
+
+  - name: ApogeeDeadLettersGrow
+    interval: 1m
+    input_series:
+      - {series: 'rocketmq_send_to_dlq_messages_total{consumer_group="bad"}', values: 0x15 1x15}
+      - {series: 'rocketmq_send_to_dlq_messages_total{consumer_group="good"}', values: 0 7x14 0x15}
+    promql_expr_test:
+      - expr: count by (consumer_group) (ALERTS{alertname="ApogeeDeadLettersGrow", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{consumer_group="bad"}', value: 1}]
+
+  - name: ApogeeTransactionStaysOpen
+    interval: 1m
+    input_series:
+      - {series: 'apogee_half_message_age_seconds{instance="bad"}', values: 0x14 60+60x15}
+      - {series: 'apogee_half_message_age_seconds{instance="good"}', values: 170x30}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeTransactionStaysOpen", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - name: ApogeeTimersAreLate
+    interval: 1m
+    input_series:
+      - {series: 'rocketmq_timer_dequeue_latency_milliseconds{instance="bad"}', values: 61000x30}
+      - {series: 'rocketmq_timer_dequeue_latency_milliseconds{instance="good"}', values: 1000x30}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeTimersAreLate", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - name: ApogeeDiskAbove75
+    interval: 1m
+    input_series:
+      - {series: 'apogee_volume_size_bytes{instance="bad"}', values: 100x30}
+      - {series: 'apogee_volume_size_bytes{instance="good"}', values: 100x30}
+      - {series: 'apogee_volume_free_bytes{instance="bad"}', values: 24x30}
+      - {series: 'apogee_volume_free_bytes{instance="good"}', values: 26x30}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeDiskAbove75", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - name: ApogeeDiskAbove85
+    interval: 1m
+    input_series:
+      - {series: 'apogee_volume_size_bytes{instance="bad"}', values: 100x30}
+      - {series: 'apogee_volume_size_bytes{instance="good"}', values: 100x30}
+      - {series: 'apogee_volume_free_bytes{instance="bad"}', values: 14x30}
+      - {series: 'apogee_volume_free_bytes{instance="good"}', values: 16x30}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeDiskAbove85", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - name: ApogeeDiskAbove90
+    interval: 1m
+    input_series:
+      - {series: 'apogee_volume_size_bytes{instance="bad"}', values: 100x30}
+      - {series: 'apogee_volume_size_bytes{instance="good"}', values: 100x30}
+      - {series: 'apogee_volume_free_bytes{instance="bad"}', values: 9x30}
+      - {series: 'apogee_volume_free_bytes{instance="good"}', values: 11x30}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeDiskAbove90", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - name: ApogeeStoreNotWritable
+    interval: 1m
+    input_series:
+      - {series: 'apogee_store_writable{instance="bad"}', values: 0x30}
+      - {series: 'apogee_store_writable{instance="good"}', values: 1x30}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeStoreNotWritable", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - name: ApogeeFlushIsBehind
+    interval: 1m
+    input_series:
+      - {series: 'rocketmq_storage_flush_behind_bytes{instance="bad"}', values: 300000000x30}
+      - {series: 'rocketmq_storage_flush_behind_bytes{instance="good"}', values: 200000000x30}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeFlushIsBehind", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - name: ApogeeDispatchIsBehind
+    interval: 1m
+    input_series:
+      - {series: 'rocketmq_storage_dispatch_behind_bytes{instance="bad"}', values: 70000000x30}
+      - {series: 'rocketmq_storage_dispatch_behind_bytes{instance="good"}', values: 60000000x30}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeDispatchIsBehind", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - name: ApogeeReplicaLags
+    interval: 1m
+    input_series:
+      - {series: 'apogee_replica_lag_seconds{instance="bad"}', values: 31x30}
+      - {series: 'apogee_replica_lag_seconds{instance="good"}', values: 1x19 40 1x10}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeReplicaLags", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - name: ApogeeSlaveDisconnected
+    interval: 1m
+    input_series:
+      - {series: 'apogee_slave_connected{instance="bad"}', values: 0x30}
+      - {series: 'apogee_slave_connected{instance="good"}', values: 1x30}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeSlaveDisconnected", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
