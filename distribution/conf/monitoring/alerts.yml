@@ -93,8 +93,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Group {{ $labels.consumer_group }} has produced dead letters in the last 10 minutes
-          description: >-
-            Look at them in the console or with mqadmin listDeadLetters; redrive them when the cause is fixed.
+          description: Look at them in the console or with mqadmin dlqList; redrive them when the cause is fixed.
 
       - alert: ApogeeTransactionStaysOpen
         expr: apogee_half_message_age_seconds > 180
