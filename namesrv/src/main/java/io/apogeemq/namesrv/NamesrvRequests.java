@@ -24,6 +24,7 @@ import static io.apogeemq.remoting.code.RequestCode.UNREGISTER_BROKER;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_NAMESRV_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.WIPE_WRITE_PERM_OF_BROKER;
 
+import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.namesrv.kv.KvProcessor;
 import io.apogeemq.namesrv.route.ClusterProcessor;
 import io.apogeemq.namesrv.route.LivenessProcessor;
@@ -45,8 +46,9 @@ record NamesrvRequests(
         KvProcessor kv,
         ConfigProcessor config) {
 
-    ProcessorTable table(Executor registry, Executor admin) {
+    ProcessorTable table(Executor registry, Executor admin, RequestTimes times) {
         return ProcessorTable.builder()
+                .timedIn(times)
                 .on(GET_ROUTEINFO_BY_TOPIC, routes)
                 .on(GET_BROKER_CLUSTER_INFO, clusters::clusterInfo)
                 .on(GET_BROKER_MEMBER_GROUP, clusters::memberGroup)

@@ -2,6 +2,7 @@ package io.apogeemq.namesrv;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.error.ErrorCategory;
@@ -58,6 +59,7 @@ public final class NamesrvServer implements AutoCloseable {
     private final Clock clock;
     private final Deque<Part> started = new ArrayDeque<>(); // last first
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
+    private final RequestTimes times = new RequestTimes();
     private RemotingServer server; // set by start
     private volatile Running running; // null before the start and from the stop on
 
@@ -172,7 +174,7 @@ public final class NamesrvServer implements AutoCloseable {
     public void collectMetrics(Consumer<MetricSnapshot> out) {
         Running now = running;
         if (now != null) {
-            NamesrvMetrics.collect(now.routes().status(), config.metricsLabels(), out);
+            NamesrvMetrics.collect(now.routes().status(), times, config.metricsLabels(), out);
             now.controller()
                     .ifPresent(it -> ControllerMetrics.collect(it, config.metricsLabels(), out));
         }
@@ -217,7 +219,7 @@ public final class NamesrvServer implements AutoCloseable {
             BrokerDepartures departures) {
         RemotingServer listening =
                 new RemotingServer(
-                        config.server(), loops, requests.table(registry, admin), departures);
+                        config.server(), loops, requests.table(registry, admin, times), departures);
         listening.start();
         return listening;
     }

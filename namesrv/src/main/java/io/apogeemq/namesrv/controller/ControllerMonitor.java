@@ -1,5 +1,6 @@
 package io.apogeemq.namesrv.controller;
 
+import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.namesrv.controller.raft.Consensus;
@@ -24,6 +25,7 @@ final class ControllerMonitor {
     private final Consensus raft;
     private final Heartbeats heartbeats;
     private final Elections elections;
+    private final RequestTimes requests;
     private final Clock clock;
     private final long startNanos;
 
@@ -32,11 +34,13 @@ final class ControllerMonitor {
             Consensus raft,
             Heartbeats heartbeats,
             Elections elections,
+            RequestTimes requests,
             Clock clock) {
         this.config = config;
         this.raft = raft;
         this.heartbeats = heartbeats;
         this.elections = elections;
+        this.requests = requests;
         this.clock = clock;
         this.startNanos = clock.nanoTime();
     }
@@ -61,7 +65,7 @@ final class ControllerMonitor {
                 raft.isLeading(),
                 raft.leaderId().isPresent(),
                 raft.members().size(),
-                raft.state().groups().values().stream().map(this::status).toList());
+                raft.state().groups().values().stream().map(this::status).toList(), requests.rows());
     }
 
     private ControllerStatus.Group status(BrokerGroup group) {

@@ -18,6 +18,7 @@ import static io.apogeemq.remoting.code.RequestCode.GET_STORE_HISTORY;
 import static io.apogeemq.remoting.code.RequestCode.RAFT_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_CONTROLLER_CONFIG;
 
+import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.namesrv.controller.raft.Consensus;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RequestProcessor;
@@ -36,8 +37,9 @@ record ControllerRequests(
         RequestProcessor getConfig,
         RequestProcessor updateConfig) {
 
-    ProcessorTable table(Executor commands, Executor raftCalls) {
+    ProcessorTable table(Executor commands, Executor raftCalls, RequestTimes times) {
         return ProcessorTable.builder()
+                .timedIn(times)
                 .on(BROKER_HEARTBEAT, groups::heartbeat)
                 .on(CONTROLLER_GET_METADATA_INFO, members::metadata)
                 .on(CONTROLLER_ADD_MEMBER, members::add, commands)

@@ -2,6 +2,7 @@ package io.apogeemq.namesrv.controller;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.namesrv.controller.raft.Consensus;
@@ -117,12 +118,13 @@ public final class ControllerServer implements AutoCloseable {
                         raft,
                         getConfig,
                         updateConfig);
-        part(machine.server(config.server(), requests.table(commands, raftCalls), elections))
+        RequestTimes times = new RequestTimes();
+        part(machine.server(config.server(), requests.table(commands, raftCalls, times), elections))
                 .start();
         raft.start(elections);
         elections.start();
         monitor =
-                new ControllerMonitor(config.raft(), raft, heartbeats, elections, machine.clock());
+                new ControllerMonitor(config.raft(), raft, heartbeats, elections, times, machine.clock());
         log.info(
                 "controller started group={} id={} members={}",
                 config.raft().group(),

@@ -1,5 +1,6 @@
 package io.apogeemq.namesrv.controller;
 
+import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
 import java.util.List;
 
@@ -9,10 +10,11 @@ import java.util.List;
  * @param members number of controllers in its Raft group
  */
 public record ControllerStatus(
-        RaftConfig raft, boolean isLeading, boolean knowsLeader, int members, List<Group> groups) {
+        RaftConfig raft, boolean isLeading, boolean knowsLeader, int members, List<Group> groups, List<RequestTimes.Row> requests) {
 
     public ControllerStatus {
         groups = List.copyOf(groups);
+        requests = List.copyOf(requests);
     }
 
     /**

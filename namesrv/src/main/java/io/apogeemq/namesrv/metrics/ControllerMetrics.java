@@ -55,6 +55,7 @@ public final class ControllerMetrics {
                 "election",
                 "Elections of a master that this controller has run.",
                 elections(status.groups()));
+        RequestMetrics.ofController(status.requests(), families);
         // A follower's state may be old, so only the leader reports it.
         decisions(status.isLeading() ? status.groups() : List.of(), families);
     }

@@ -1,5 +1,6 @@
 package io.apogeemq.namesrv.metrics;
 
+import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.namesrv.metrics.Families.Sample;
 import io.apogeemq.namesrv.route.RegistryLimits;
 import io.apogeemq.namesrv.route.RegistryStatus;
@@ -16,7 +17,7 @@ public final class NamesrvMetrics {
 
     /** Passes on each family once, with the operator's labels. */
     public static void collect(
-            RegistryStatus registry, Map<String, String> labels, Consumer<MetricSnapshot> out) {
+            RegistryStatus registry, RequestTimes requests, Map<String, String> labels, Consumer<MetricSnapshot> out) {
         var families = new Families(labels, Map.of("node_type", "nameserver"), out);
         families.gauge(
                 "apogee_nameserver_brokers", "Registered masters and slaves.", registry.brokers());
@@ -38,6 +39,7 @@ public final class NamesrvMetrics {
                         usage("brokers", registry.brokers(), limits.brokers()),
                         usage("topics", registry.topics(), limits.topics()),
                         usage("placements", registry.placements(), limits.placements())));
+        RequestMetrics.ofNameServer(requests.rows(), families);
     }
 
     private static List<Sample> byName(RegistryStatus registry, ToIntFunction<BrokerName> value) {
