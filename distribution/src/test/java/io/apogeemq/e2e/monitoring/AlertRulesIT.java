@@ -37,7 +37,7 @@ class AlertRulesIT {
     @Test
     void everyAlertHasATestAndIsInTheManual() throws IOException {
         List<String> alerts = found("- alert: (\\w+)", FOLDER.resolve(RULES));
-        Path manual = Install.shared().home().resolve("docs/operating/monitoring.md");
+        Path manual = Path.of("../docs/operating/monitoring.md");
 
         assertFalse(alerts.isEmpty());
         assertEquals(alerts, found("alertname=\"(\\w+)\"", FOLDER.resolve(TESTS)));

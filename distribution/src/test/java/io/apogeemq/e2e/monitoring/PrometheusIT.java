@@ -106,7 +106,9 @@ class PrometheusIT {
 
     /** Each run sends three messages, of which one becomes a dead letter. */
     private static Runnable traffic(OurClients clients) {
-        String topic = clients.newTopic(2);
+        String topic = "orders";
+        Producer producer = clients.producer();
+        OurClients.send(producer, topic, 0, 1); // creates the topic
         clients.pushConsumer(
                 "billing",
                 builder ->
@@ -116,7 +118,6 @@ class PrometheusIT {
                                                 message.keys().contains("k0")
                                                         ? ConsumeResult.DEAD_LETTER
                                                         : ConsumeResult.SUCCESS));
-        Producer producer = clients.producer();
         return () -> OurClients.send(producer, topic, 0, 3);
     }
 
