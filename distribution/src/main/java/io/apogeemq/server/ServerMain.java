@@ -2,6 +2,7 @@ package io.apogeemq.server;
 
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.http.HttpPortUnavailable;
 import io.apogeemq.monitoring.MonitoringPort;
 import io.apogeemq.remoting.server.PortUnavailable;
 import io.apogeemq.remoting.transport.TransportUnavailable;
@@ -136,6 +137,7 @@ final class ServerMain {
             return INVALID_SETTING;
         }
         if (e instanceof PortUnavailable
+                || e instanceof HttpPortUnavailable
                 || e instanceof MonitoringPort.Unavailable
                 || e.getCause() instanceof BindException) {
             return PORT_TAKEN;

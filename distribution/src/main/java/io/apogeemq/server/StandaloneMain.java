@@ -4,6 +4,7 @@ import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.MetricsKeys;
 import io.apogeemq.common.config.ConfigResolver;
 import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.console.ConsoleConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,12 @@ public final class StandaloneMain implements ServerProgram {
                                        (default: conf/broker.conf)
               -n, --namesrvPort PORT   port of the name server (default 9876; 0: any free port)
                   --ports auto         use any free ports; the start lines show them
+                  --consolePort PORT   port of the web console (default 8280; 0: any free port)
+                  --consoleBind ADDR   its address (default 127.0.0.1); on any but loopback it is
+                                       read-only, and shows no content of messages
+                  --consoleHosts LIST  host names under which browsers reach it, besides localhost
+                  --consoleReadOnly    it refuses changes also on loopback
+                  --noConsole          start no console
                   --version            print the version and exit
               -h, --help               print this and exit
             Precedence of broker settings: key=value arguments, environment (APOGEE_KEY_NAME), file.
@@ -44,7 +51,9 @@ public final class StandaloneMain implements ServerProgram {
 
     @Override
     public Options options() {
-        return new Options()
+        return ConsoleOptions.EMBEDDED
+                .addTo(new Options())
+                .addOption(null, "noConsole", false, "start no console")
                 .addOption("n", "namesrvPort", true, "port of the name server")
                 .addOption(null, "ports", true, "auto: free ports");
     }
@@ -57,6 +66,8 @@ public final class StandaloneMain implements ServerProgram {
             throw new ParseException("--ports '" + line.getOptionValue("ports") + "' must be auto");
         }
         int nameServerPort = anyPorts ? 0 : nameServerPort(line);
+        ConsoleConfig console =
+                ConsoleOptions.EMBEDDED.read(line, anyPorts ? 0 : ConsoleConfig.DEFAULT_PORT);
         ConfigResolver resolver = start.brokerSettings();
         if (anyPorts) {
             resolver.option("--ports", BrokerConfigKeys.LISTEN_PORT, "0");
@@ -78,6 +89,11 @@ public final class StandaloneMain implements ServerProgram {
         lines.addAll(server.bootLines());
         if (anyPorts) {
             server.metricsLine().ifPresent(lines::add);
+        }
+        if (!line.hasOption("noConsole")) {
+            String nameServer = server.nameServerAddress();
+            lines.add(
+                    ConsoleOptions.line(ConsoleOptions.EMBEDDED.start(start, console, nameServer)));
         }
         return lines;
     }

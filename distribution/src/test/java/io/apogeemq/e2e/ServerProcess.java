@@ -85,7 +85,8 @@ public final class ServerProcess implements AutoCloseable {
         Map<String, String> all = new TreeMap<>(settings);
         all.put("controllerDLegerPeers", "n0-" + Host.LOCAL.ip() + ":" + port);
         all.put("controllerStorePath", folder.resolve("store").toString());
-        return new ServerProcess(Host.LOCAL, install, "mqcontroller", folder, port, all, "").start();
+        return new ServerProcess(Host.LOCAL, install, "mqcontroller", folder, port, all, "")
+                .start();
     }
 
     /** One of several controllers, which {@code peers} lists with this id and port. */

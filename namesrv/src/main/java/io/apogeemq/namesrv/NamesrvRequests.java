@@ -24,7 +24,6 @@ import static io.apogeemq.remoting.code.RequestCode.UNREGISTER_BROKER;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_NAMESRV_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.WIPE_WRITE_PERM_OF_BROKER;
 
-import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.namesrv.kv.KvProcessor;
 import io.apogeemq.namesrv.route.ClusterProcessor;
 import io.apogeemq.namesrv.route.LivenessProcessor;
@@ -33,6 +32,7 @@ import io.apogeemq.namesrv.route.RouteAdminProcessor;
 import io.apogeemq.namesrv.route.RouteProcessor;
 import io.apogeemq.namesrv.route.TopicListProcessor;
 import io.apogeemq.remoting.server.ProcessorTable;
+import io.apogeemq.remoting.server.RequestTimes;
 import java.util.concurrent.Executor;
 
 /** Maps request codes to processors and threads; null means the io thread. */

@@ -2,7 +2,6 @@ package io.apogeemq.namesrv;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.error.ErrorCategory;
@@ -27,6 +26,7 @@ import io.apogeemq.namesrv.route.TopicListProcessor;
 import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.server.PortUnavailable;
 import io.apogeemq.remoting.server.RemotingServer;
+import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.io.IOException;

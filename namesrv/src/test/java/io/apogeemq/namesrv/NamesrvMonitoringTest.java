@@ -33,7 +33,17 @@ class NamesrvMonitoringTest {
             assertEquals(List.of(1L), both.values("apogee_nameserver_slaves"));
             assertEquals(List.of(2L), both.values("apogee_nameserver_brokers"));
             assertEquals(List.of(2L), both.values("apogee_nameserver_routes"));
-            await().atMost(TIMEOUT).until(() -> namesrv.metrics().values("apogee_nameserver_request_duration_seconds", "request_code", "register_broker", "response_code", "success"), List.of(2L)::equals);
+            await().atMost(TIMEOUT)
+                    .until(
+                            () ->
+                                    namesrv.metrics()
+                                            .values(
+                                                    "apogee_nameserver_request_duration_seconds",
+                                                    "request_code",
+                                                    "register_broker",
+                                                    "response_code",
+                                                    "success"),
+                            List.of(2L)::equals);
 
             master.close();
             awaitValue(namesrv, MASTERS, 0);

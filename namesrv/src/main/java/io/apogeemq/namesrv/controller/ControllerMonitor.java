@@ -1,11 +1,11 @@
 package io.apogeemq.namesrv.controller;
 
-import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.namesrv.controller.raft.Consensus;
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
 import io.apogeemq.remoting.server.Health;
+import io.apogeemq.remoting.server.RequestTimes;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -65,7 +65,8 @@ final class ControllerMonitor {
                 raft.isLeading(),
                 raft.leaderId().isPresent(),
                 raft.members().size(),
-                raft.state().groups().values().stream().map(this::status).toList(), requests.rows());
+                raft.state().groups().values().stream().map(this::status).toList(),
+                requests.rows());
     }
 
     private ControllerStatus.Group status(BrokerGroup group) {

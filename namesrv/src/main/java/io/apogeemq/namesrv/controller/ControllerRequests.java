@@ -18,10 +18,10 @@ import static io.apogeemq.remoting.code.RequestCode.GET_STORE_HISTORY;
 import static io.apogeemq.remoting.code.RequestCode.RAFT_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_CONTROLLER_CONFIG;
 
-import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.namesrv.controller.raft.Consensus;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RequestProcessor;
+import io.apogeemq.remoting.server.RequestTimes;
 import java.util.concurrent.Executor;
 
 /**

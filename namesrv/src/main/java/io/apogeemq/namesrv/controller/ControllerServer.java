@@ -2,7 +2,6 @@ package io.apogeemq.namesrv.controller;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.namesrv.controller.raft.Consensus;
@@ -12,6 +11,7 @@ import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.server.PortUnavailable;
 import io.apogeemq.remoting.server.RequestProcessor;
+import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -124,7 +124,8 @@ public final class ControllerServer implements AutoCloseable {
         raft.start(elections);
         elections.start();
         monitor =
-                new ControllerMonitor(config.raft(), raft, heartbeats, elections, times, machine.clock());
+                new ControllerMonitor(
+                        config.raft(), raft, heartbeats, elections, times, machine.clock());
         log.info(
                 "controller started group={} id={} members={}",
                 config.raft().group(),

@@ -1,7 +1,7 @@
 package io.apogeemq.namesrv.controller;
 
-import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
+import io.apogeemq.remoting.server.RequestTimes;
 import java.util.List;
 
 /**
@@ -10,7 +10,12 @@ import java.util.List;
  * @param members number of controllers in its Raft group
  */
 public record ControllerStatus(
-        RaftConfig raft, boolean isLeading, boolean knowsLeader, int members, List<Group> groups, List<RequestTimes.Row> requests) {
+        RaftConfig raft,
+        boolean isLeading,
+        boolean knowsLeader,
+        int members,
+        List<Group> groups,
+        List<RequestTimes.Row> requests) {
 
     public ControllerStatus {
         groups = List.copyOf(groups);

@@ -1,15 +1,14 @@
 package io.apogeemq.namesrv.metrics;
 
 import io.apogeemq.common.concurrent.Histogram;
-import java.util.concurrent.TimeUnit;
-import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
-import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
-import io.prometheus.metrics.model.snapshots.Exemplars;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Exemplars;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
@@ -17,13 +16,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Passes on metric families, with the labels of their server. Confined to one scrape. */
 final class Families {
     /** Those bounds of RocketMQ's controller that {@code RequestTimes} has, too. */
     private static final long[] BOUND_MICROS = {
-        100, 500, 1_000, 3_000, 5_000, 10_000, 50_000, 100_000, 500_000, 1_000_000, 3_000_000, 5_000_000, 10_000_000
+        100,
+        500,
+        1_000,
+        3_000,
+        5_000,
+        10_000,
+        50_000,
+        100_000,
+        500_000,
+        1_000_000,
+        3_000_000,
+        5_000_000,
+        10_000_000
     };
 
     private final Map<String, String> common;
@@ -65,13 +77,19 @@ final class Families {
     }
 
     /** Times in nanoseconds by their labels, reported in this unit. */
-    void histogram(String name, String help, TimeUnit unit, Map<Map<String, String>, Histogram.Snapshot> times) {
+    void histogram(
+            String name,
+            String help,
+            TimeUnit unit,
+            Map<Map<String, String>, Histogram.Snapshot> times) {
         List<HistogramDataPointSnapshot> points = new ArrayList<>();
-        times.forEach((own, nanos) -> points.add(point(nanos, (double) unit.toNanos(1), labels(own))));
+        times.forEach(
+                (own, nanos) -> points.add(point(nanos, (double) unit.toNanos(1), labels(own))));
         out.accept(new HistogramSnapshot(new MetricMetadata(name, help), points));
     }
 
-    private static HistogramDataPointSnapshot point(Histogram.Snapshot nanos, double unitNanos, Labels labels) {
+    private static HistogramDataPointSnapshot point(
+            Histogram.Snapshot nanos, double unitNanos, Labels labels) {
         ClassicHistogramBuckets.Builder buckets = ClassicHistogramBuckets.builder();
         long below = 0;
         for (long micros : BOUND_MICROS) {
@@ -81,7 +99,8 @@ final class Families {
             below = upToBound;
         }
         buckets.bucket(Double.POSITIVE_INFINITY, nanos.count() - below);
-        return new HistogramDataPointSnapshot(buckets.build(), nanos.sum() / unitNanos, labels, Exemplars.EMPTY, 0);
+        return new HistogramDataPointSnapshot(
+                buckets.build(), nanos.sum() / unitNanos, labels, Exemplars.EMPTY, 0);
     }
 
     private Labels labels(Map<String, String> own) {

@@ -1,10 +1,10 @@
 package io.apogeemq.namesrv.metrics;
 
-import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.namesrv.metrics.Families.Sample;
 import io.apogeemq.namesrv.route.RegistryLimits;
 import io.apogeemq.namesrv.route.RegistryStatus;
 import io.apogeemq.namesrv.route.RegistryStatus.BrokerName;
+import io.apogeemq.remoting.server.RequestTimes;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,10 @@ public final class NamesrvMetrics {
 
     /** Passes on each family once, with the operator's labels. */
     public static void collect(
-            RegistryStatus registry, RequestTimes requests, Map<String, String> labels, Consumer<MetricSnapshot> out) {
+            RegistryStatus registry,
+            RequestTimes requests,
+            Map<String, String> labels,
+            Consumer<MetricSnapshot> out) {
         var families = new Families(labels, Map.of("node_type", "nameserver"), out);
         families.gauge(
                 "apogee_nameserver_brokers", "Registered masters and slaves.", registry.brokers());

@@ -28,7 +28,8 @@ final class RequestMetrics {
                         row ->
                                 Map.of(
                                         "request_code", lower(name(row)),
-                                        "response_code", lower(ResponseCode.nameOf(row.responseCode())))));
+                                        "response_code",
+                                                lower(ResponseCode.nameOf(row.responseCode())))));
     }
 
     static void ofController(List<Row> rows, Families families) {
@@ -45,12 +46,15 @@ final class RequestMetrics {
 
     private static Map<Map<String, String>, Histogram.Snapshot> sums(
             List<Row> rows, Function<Row, Map<String, String>> labels) {
-        return rows.stream().collect(Collectors.toMap(labels, Row::nanos, Histogram.Snapshot::plus));
+        return rows.stream()
+                .collect(Collectors.toMap(labels, Row::nanos, Histogram.Snapshot::plus));
     }
 
     /** RocketMQ's controller has a name of its own for the heartbeat. */
     private static String type(Row row) {
-        return row.requestCode() == RequestCode.BROKER_HEARTBEAT ? "CONTROLLER_BROKER_HEARTBEAT" : name(row);
+        return row.requestCode() == RequestCode.BROKER_HEARTBEAT
+                ? "CONTROLLER_BROKER_HEARTBEAT"
+                : name(row);
     }
 
     private static String status(Row row) {
@@ -58,7 +62,9 @@ final class RequestMetrics {
     }
 
     private static String name(Row row) {
-        return row.requestCode() == RequestTimes.UNSUPPORTED ? "UNSUPPORTED" : RequestCode.nameOf(row.requestCode());
+        return row.requestCode() == RequestTimes.UNSUPPORTED
+                ? "UNSUPPORTED"
+                : RequestCode.nameOf(row.requestCode());
     }
 
     private static String lower(String name) {

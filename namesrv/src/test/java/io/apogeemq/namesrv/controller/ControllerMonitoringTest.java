@@ -67,7 +67,15 @@ class ControllerMonitoringTest {
             assertEquals(List.of(1L), led.values("role"));
             assertEquals(List.of(1L), led.values(MASTERS, "cluster", "c", "broker_set", "a"));
             assertEquals(List.of(1L), led.values("active_broker_num", "broker_set", "a"));
-            assertTrue(led.values("request", "request_type", "CONTROLLER_BROKER_HEARTBEAT", "request_handle_status", "success").get(0) > 0);
+            assertTrue(
+                    led.values(
+                                            "request",
+                                            "request_type",
+                                            "CONTROLLER_BROKER_HEARTBEAT",
+                                            "request_handle_status",
+                                            "success")
+                                    .get(0)
+                            > 0);
             assertTrue(led.values("dledger_disk_usage_bytes").get(0) > 0);
         }
 
