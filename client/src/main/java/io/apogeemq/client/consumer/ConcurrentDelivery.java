@@ -127,6 +127,7 @@ final class ConcurrentDelivery implements Delivery {
                         task.accept(worker);
                     } finally {
                         workers.remove(worker);
+                        worker.counted.close();
                     }
                 });
     }
@@ -213,7 +214,10 @@ final class ConcurrentDelivery implements Delivery {
         /** Whoever removes the call decides what becomes of its messages. */
         private final AtomicReference<Call> call = new AtomicReference<>();
 
+        private final TopicRates.Calls counted;
+
         Worker(HeldQueue queue) {
+            this.counted = queue.rates().calls();
             this.queue = queue;
         }
 
@@ -259,9 +263,11 @@ final class ConcurrentDelivery implements Delivery {
             call.setRelease(started);
             ConsumeResult result = listener.call(messages, failures);
             if (!call.compareAndSet(started, null)) {
+                counted.count(messages.size(), 0);
                 return List.of(); // too late
             }
             int consumed = result.consumedOf(messages.size());
+            counted.count(messages.size(), consumed);
             if (consumed == messages.size()) {
                 return messages;
             }

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class HeldQueue {
     private final ProcessQueue messages;
+    private final TopicRates rates;
     private final AtomicBoolean retired = new AtomicBoolean();
     private final AtomicBoolean gone = new AtomicBoolean();
 
@@ -34,7 +35,8 @@ final class HeldQueue {
     private volatile long lastPullMillis;
     private volatile long lastConsumeMillis;
 
-    HeldQueue(ProcessQueue messages) {
+    HeldQueue(ProcessQueue messages, TopicRates rates) {
+        this.rates = requireNonNull(rates, "rates");
         this.messages = requireNonNull(messages, "messages");
     }
 
@@ -44,6 +46,11 @@ final class HeldQueue {
 
     ProcessQueue messages() {
         return messages;
+    }
+
+    /** Shared with the other queues of the topic. */
+    TopicRates rates() {
+        return rates;
     }
 
     /** Returns true only for the caller that retires it. */

@@ -52,6 +52,7 @@ final class HeldQueues {
     private final Object moveLock = new Object(); // taken before storeLock
     private final Object storeLock = new Object();
     private final ConcurrentMap<MessageQueue, HeldQueue> table = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, TopicRates> rates = new ConcurrentHashMap<>();
     private volatile boolean closing;
 
     /** Starts pulling a queue. */
@@ -237,7 +238,12 @@ final class HeldQueues {
     }
 
     private HeldQueue held(MessageQueue queue, long offset) {
-        return new HeldQueue(new ProcessQueue(queue, offset, limits));
+        return new HeldQueue(new ProcessQueue(queue, offset, limits), rates(queue.topic()));
+    }
+
+    /** They outlast the queues, which come and go with each rebalance. */
+    TopicRates rates(String topic) {
+        return rates.computeIfAbsent(topic, any -> new TopicRates(connections.clock()));
     }
 
     private boolean giveUp(HeldQueue held) {

@@ -12,6 +12,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.protocol.admin.ConsumeStatus;
 import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
 import io.apogeemq.remoting.protocol.admin.ConsumerStatus;
 import io.apogeemq.remoting.protocol.admin.GetConsumerRunningInfoRequestHeader;
@@ -147,12 +148,16 @@ final class OperatorRequests implements ConsumerMember {
         for (HeldQueue held : member.queues().all()) {
             table.put(held.queue(), info(held));
         }
+        Map<String, ConsumeStatus> rates = new TreeMap<>();
+        if (listener.isPresent()) { // nobody can tell what becomes of polled messages
+            subscriptions.topics().forEach(it -> rates.put(it, member.queues().rates(it).status()));
+        }
         return new ConsumerRunningInfo(
                 properties,
                 subscriptions.all(),
                 table,
                 new TreeMap<>(),
-                Map.of(),
+                rates,
                 Map.of(),
                 stacks);
     }

@@ -86,6 +86,12 @@ final class OrderlyDelivery implements Delivery {
 
     /** Delivers batches for a limited time, then lets other queues run. */
     private void goOn(HeldQueue queue) {
+        try (TopicRates.Calls counted = queue.rates().calls()) {
+            goOn(queue, counted);
+        }
+    }
+
+    private void goOn(HeldQueue queue, TopicRates.Calls counted) {
         long stretchEnd = clock.nanoTime() + STRETCH_NANOS;
         while (clock.nanoTime() - stretchEnd < 0) {
             if (queue.isRetired()) {
@@ -105,6 +111,7 @@ final class OrderlyDelivery implements Delivery {
             ConsumeResult result = listener.call(batch, queue.failures());
             queue.noteConsume(clock.millis());
             int consumed = result.consumedOf(batch.size());
+            counted.count(batch.size(), consumed);
             queue.messages().finish(batch.subList(0, consumed));
             if (consumed < batch.size()) {
                 onFailure(queue, batch.subList(consumed, batch.size()), result);

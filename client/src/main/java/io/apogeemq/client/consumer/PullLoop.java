@@ -254,6 +254,7 @@ final class PullLoop {
             return;
         }
         onSuccess();
+        held.rates().pulled(wanted.size(), connections.clock().millis() - sentMillis);
         if (!wanted.isEmpty()) {
             owner.onPulled(held);
         }

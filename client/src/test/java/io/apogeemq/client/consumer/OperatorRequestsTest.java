@@ -15,6 +15,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.ConsumeMessageDirectlyRequestHeader;
 import io.apogeemq.remoting.protocol.admin.ConsumeMessageDirectlyResult;
+import io.apogeemq.remoting.protocol.admin.ConsumeStatus;
 import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
 import io.apogeemq.remoting.protocol.admin.ConsumerStatus;
 import io.apogeemq.remoting.protocol.admin.GetConsumerRunningInfoRequestHeader;
@@ -25,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -124,6 +126,33 @@ class OperatorRequestsTest {
         assertEquals("false", info.properties().get("PROP_CONSUMEORDERLY"));
         assertEquals(2, info.subscriptionSet().size());
         assertTrue(info.jstack().contains("rebalance-" + GROUP), info.jstack());
+    }
+
+    @Test
+    void tellsItsRatesAndFailuresByTopic() {
+        result = ConsumeResult.DEAD_LETTER;
+        broker.send(TOPIC, 0, 3);
+
+        await().untilAsserted(
+                        () -> {
+                            Map<String, ConsumeStatus> table = statusTable();
+                            ConsumeStatus status = table.get(TOPIC);
+                            assertEquals(Set.of(TOPIC, "%RETRY%" + GROUP), table.keySet());
+                            assertTrue(status.consumeFailedMsgs() >= 3, status.toString());
+                            assertEquals(13.0 / 10, status.pullTps() / status.consumeOkTps(), 1e-9);
+                            assertTrue(status.consumeMillis() > 0, status.toString());
+                        });
+    }
+
+    private Map<String, ConsumeStatus> statusTable() throws Exception {
+        int code = RequestCode.GET_CONSUMER_RUNNING_INFO;
+        var header = new GetConsumerRunningInfoRequestHeader(GROUP, consumer.clientId(), false);
+        RemotingCommand response = ask(code, RemotingCommand.request(code, header));
+        try {
+            return ConsumerRunningInfo.fromJson(response.bodyBytes()).statusTable();
+        } finally {
+            response.release();
+        }
     }
 
     @Test
