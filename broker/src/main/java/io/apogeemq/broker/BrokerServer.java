@@ -21,6 +21,7 @@ import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
+import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.store.LogOffsets;
 import io.apogeemq.store.StoreException;
@@ -410,45 +411,48 @@ public final class BrokerServer implements AutoCloseable {
         return metrics;
     }
 
-    /** Whether the broker is alive and ready. Never blocks. */
-    public BrokerHealth health() {
+    /**
+     * Whether the broker is alive and ready. Never blocks. A lost name server, a lost master or a full
+     * disk leave it ready: otherwise it would be taken from the consumers that it can still serve.
+     */
+    public Health health() {
         if (closed.get()) {
-            return BrokerHealth.notReady("stopping");
+            return Health.notReady("stopping");
         }
         StoreState state = store.get().state();
         String refusal = state instanceof StoreState.NotWritable it ? it.detail() : "";
         List<String> ended = store.get().failingTasks().endedThreads();
         BrokerTerm now = term;
         if (store.isBroken()) {
-            return BrokerHealth.failed("the store has failed: " + refusal);
+            return Health.failed("the store has failed: " + refusal);
         } else if (!ended.isEmpty()) {
-            return BrokerHealth.failed("an error has ended the threads " + ended);
+            return Health.failed("an error has ended the threads " + ended);
         } else if (!isStarted) {
-            return BrokerHealth.notReady("starting");
+            return Health.notReady("starting");
         } else if (hasFailed) {
-            return BrokerHealth.notReady("this broker can't take its role, see its log");
+            return Health.notReady("this broker can't take its role, see its log");
         } else if (isChanging) {
-            return BrokerHealth.notReady("changing its role");
+            return Health.notReady("changing its role");
         } else if (now == null) {
-            return BrokerHealth.notReady("no controller has given this broker a role yet");
+            return Health.notReady("no controller has given this broker a role yet");
         }
         return healthIn(now, refusal);
     }
 
-    private BrokerHealth healthIn(BrokerTerm now, String refusal) {
+    private Health healthIn(BrokerTerm now, String refusal) {
         HaStatus ha = now.haStatus();
         if (!ha.isMaster() && !hasCaughtUp) {
-            return BrokerHealth.notReady(
+            return Health.notReady(
                     "this slave has not caught up with a master yet: " + ha.state());
         }
         if (now.registration().isUnknown()) {
-            return BrokerHealth.notReady(
+            return Health.notReady(
                     "not registered at any name server of " + now.registration().nameServers());
         }
         if (!ha.isMaster()) {
-            return BrokerHealth.ready("slave: " + ha.state());
+            return Health.ready("slave: " + ha.state());
         }
-        return BrokerHealth.ready(
+        return Health.ready(
                 refusal.isEmpty() ? "master" : "master, takes no messages: " + refusal);
     }
 

@@ -1,37 +1,11 @@
 package io.apogeemq.broker.config;
 
 import io.apogeemq.common.config.ConfigKey;
-import io.apogeemq.common.config.ConfigValues;
-import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
+import io.apogeemq.remoting.server.ExporterKeys;
 
 /** Settings of the metrics. All but {@code metricsPerQueue} have RocketMQ's names. */
 public final class MetricsKeys {
-    /** RocketMQ's exporters, in the order of their numbers. */
-    private static final List<String> EXPORTERS = List.of("DISABLE", "OTLP_GRPC", "PROM", "LOG");
-
-    private static final String LOOPBACK = "127.0.0.1";
-
-    public static final ConfigKey EXPORTER_TYPE =
-            ConfigKey.string("metricsExporterType")
-                    .defaultsTo("PROM")
-                    .checkedBy(MetricsKeys::problemWithExporter)
-                    .means(
-                            "PROM: Prometheus scrapes /metrics; DISABLE: no metrics. OTLP_GRPC and"
-                                    + " LOG are not supported: they act as PROM, with a warning")
-                    .build();
-    public static final ConfigKey PORT =
-            ConfigKey.integer("metricsPromExporterPort")
-                    .defaultsTo(5557)
-                    .range(0, 65_535)
-                    .means("HTTP port of /metrics, /healthz and /readyz; 0: any free port")
-                    .build();
-    public static final ConfigKey HOST =
-            ConfigKey.string("metricsPromExporterHost")
-                    .defaultsTo(LOOPBACK)
-                    .means("local address of that port; 0.0.0.0: all addresses")
-                    .build();
+    public static final ConfigKey PORT = ExporterKeys.port(5557).build();
     public static final ConfigKey LABEL =
             ConfigKey.string("metricsLabel")
                     .reloadable()
@@ -69,9 +43,9 @@ public final class MetricsKeys {
     /** All keys, in the order of the reference. */
     static ConfigKey[] all() {
         return new ConfigKey[] {
-            EXPORTER_TYPE,
+            ExporterKeys.TYPE,
             PORT,
-            HOST,
+            ExporterKeys.HOST,
             LABEL,
             CARDINALITY_LIMIT,
             PER_QUEUE,
@@ -83,39 +57,6 @@ public final class MetricsKeys {
             REMOTING,
             STORE
         };
-    }
-
-    /** Whether {@code /metrics} is served. */
-    public static boolean isEnabled(ConfigValues values) {
-        return !exporter(values.text(EXPORTER_TYPE)).equals("DISABLE");
-    }
-
-    /** The configured exporter, if it is one that we lack. */
-    public static Optional<String> unsupportedExporter(ConfigValues values) {
-        String exporter = exporter(values.text(EXPORTER_TYPE));
-        return isEnabled(values) && !exporter.equals("PROM")
-                ? Optional.of(exporter)
-                : Optional.empty();
-    }
-
-    /** The address to listen on. RocketMQ's files often have the key without a value. */
-    public static String host(ConfigValues values) {
-        return values.text(HOST).isBlank() ? LOOPBACK : values.text(HOST);
-    }
-
-    private static String exporter(String text) {
-        for (int number = 0; number < EXPORTERS.size(); number++) {
-            if (text.equals(Integer.toString(number))) {
-                return EXPORTERS.get(number);
-            }
-        }
-        return text.isEmpty() ? "PROM" : text.toUpperCase(Locale.ROOT);
-    }
-
-    private static Optional<String> problemWithExporter(String text) {
-        return EXPORTERS.contains(exporter(text))
-                ? Optional.empty()
-                : Optional.of("PROM or DISABLE");
     }
 
     private static ConfigKey enable(String name, String what) {

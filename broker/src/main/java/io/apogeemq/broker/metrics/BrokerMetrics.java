@@ -3,6 +3,7 @@ package io.apogeemq.broker.metrics;
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.config.MetricsKeys;
 import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.remoting.server.ExporterKeys;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.time.Duration;
 import java.util.Map;
@@ -37,7 +38,7 @@ public final class BrokerMetrics {
         this.identity = identity;
         this.atStart = atStart;
         this.current = current;
-        MetricsKeys.unsupportedExporter(atStart)
+        ExporterKeys.unsupported(atStart)
                 .ifPresent(
                         type ->
                                 log.warn(

@@ -1,6 +1,7 @@
 package io.apogeemq.broker.metrics;
 
 import io.apogeemq.broker.config.BrokerIdentity;
+import io.apogeemq.remoting.server.ExporterKeys;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -31,17 +32,15 @@ record CommonLabels(Map<String, String> byName, List<String> ignored) {
     }
 
     private static boolean add(String part, Map<String, String> labels) {
-        int colon = part.indexOf(':');
-        String name = part.substring(0, Math.max(0, colon)).strip().replaceAll("[.-]", "_");
-        String value = part.substring(colon + 1).strip();
-        return name.matches("[a-zA-Z][a-zA-Z0-9_]*")
-                && !value.isEmpty()
-                && !ownNames().contains(name)
-                && labels.putIfAbsent(name, value) == null;
+        Map<String, String> label = ExporterKeys.labels(part);
+        label.keySet().removeAll(ownNames());
+        label.keySet().removeAll(labels.keySet());
+        labels.putAll(label);
+        return !label.isEmpty();
     }
 
     private static Set<String> ownNames() {
-        Set<String> names = new HashSet<>(Set.of("le"));
+        Set<String> names = new HashSet<>();
         for (Metric metric : Metric.values()) {
             names.addAll(metric.labels());
         }

@@ -125,6 +125,7 @@ final class BatchRewrite implements BatchCheck {
 
     private Treatment treatment(byte[] text, int start, int nameEnd, int end) {
         boolean isMalformed = nameEnd == start || nameEnd >= end - 1;
-        return isMalformed ? Treatment.DROP : names.of(text, start, nameEnd - start);
+        Treatment treatment = isMalformed ? Treatment.DROP : names.of(text, start, nameEnd - start);
+        return treatment == Treatment.SHARDING_KEY ? Treatment.KEEP : treatment; // needs no filter
     }
 }

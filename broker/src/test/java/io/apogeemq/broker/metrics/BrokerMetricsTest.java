@@ -275,7 +275,7 @@ class BrokerMetricsTest {
         group.commit("T", 0, 0);
 
         configure(
-                "metricsLabel=env:prod, rack.id:7,topic:x,cluster:y,nonsense\nenableLagAndDlqMetrics=false");
+                "metricsLabel=env:prod, rack_id:7,topic:x,cluster:y,nonsense\nenableLagAndDlqMetrics=false");
 
         Samples now = scrape();
         assertEquals(
