@@ -9,15 +9,32 @@ import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 public final class ExporterPoll {
     private static final List<String> WHOLE =
             List.of(
-                    "putMessageEntireTimeMax", "getMessageEntireTimeMax", "remainTransientStoreBufferNumbs",
-                    "msgPutTotalTodayNow", "msgGetTotalTodayNow", "msgPutTotalTodayMorning",
-                    "msgGetTotalTodayMorning", "msgPutTotalYesterdayMorning", "msgGetTotalYesterdayMorning",
-                    "commitLogMinOffset", "commitLogMaxOffset", "dispatchBehindBytes", "dispatchMaxBuffer",
-                    "earliestMessageTimeStamp", "putMessageSizeTotal", "putMessageTimesTotal", "bootTimestamp",
-                    "brokerVersion", "pageCacheLockTimeMills", "startAcceptSendRequestTimeStamp");
+                    "putMessageEntireTimeMax",
+                    "getMessageEntireTimeMax",
+                    "remainTransientStoreBufferNumbs",
+                    "msgPutTotalTodayNow",
+                    "msgGetTotalTodayNow",
+                    "msgPutTotalTodayMorning",
+                    "msgGetTotalTodayMorning",
+                    "msgPutTotalYesterdayMorning",
+                    "msgGetTotalYesterdayMorning",
+                    "commitLogMinOffset",
+                    "commitLogMaxOffset",
+                    "dispatchBehindBytes",
+                    "dispatchMaxBuffer",
+                    "earliestMessageTimeStamp",
+                    "putMessageSizeTotal",
+                    "putMessageTimesTotal",
+                    "bootTimestamp",
+                    "brokerVersion",
+                    "pageCacheLockTimeMills",
+                    "startAcceptSendRequestTimeStamp");
     private static final List<String> DECIMAL =
             List.of(
-                    "putLatency99", "putLatency999", "putMessageAverageSize", "commitLogDiskRatio",
+                    "putLatency99",
+                    "putLatency999",
+                    "putMessageAverageSize",
+                    "commitLogDiskRatio",
                     "consumeQueueDiskRatio");
     private static final List<String> RATES =
             List.of("putTps", "getFoundTps", "getMissTps", "getTotalTps", "getTransferedTps");
@@ -38,7 +55,8 @@ public final class ExporterPoll {
     private static void status(Map<String, String> rows) {
         WHOLE.forEach(name -> print(name, Long.parseLong(rows.get(name))));
         DECIMAL.forEach(name -> print(name, Double.parseDouble(rows.get(name))));
-        RATES.forEach(name -> print(name + "600", Double.parseDouble(rows.get(name).split(" ")[2])));
+        RATES.forEach(
+                name -> print(name + "600", Double.parseDouble(rows.get(name).split(" ")[2])));
         for (String pool : List.of("send", "pull", "query")) {
             for (String figure : List.of("Size", "Capacity", "HeadWaitTimeMills")) {
                 String name = pool + "ThreadPoolQueue" + figure;
@@ -60,9 +78,20 @@ public final class ExporterPoll {
         String pair = topic + "@" + group;
         Map<String, String> keys =
                 Map.of(
-                        "TOPIC_PUT_NUMS", topic, "TOPIC_PUT_SIZE", topic, "GROUP_GET_NUMS", pair,
-                        "GROUP_GET_SIZE", pair, "SNDBCK_PUT_NUMS", pair, "BROKER_PUT_NUMS", cluster,
-                        "BROKER_GET_NUMS", cluster);
+                        "TOPIC_PUT_NUMS",
+                        topic,
+                        "TOPIC_PUT_SIZE",
+                        topic,
+                        "GROUP_GET_NUMS",
+                        pair,
+                        "GROUP_GET_SIZE",
+                        pair,
+                        "SNDBCK_PUT_NUMS",
+                        pair,
+                        "BROKER_PUT_NUMS",
+                        cluster,
+                        "BROKER_GET_NUMS",
+                        cluster);
         for (var key : keys.entrySet()) {
             var data = admin.viewBrokerStatsData(broker, key.getKey(), key.getValue());
             print(key.getKey(), data.getStatsHour().getSum());

@@ -442,8 +442,7 @@ public final class BrokerServer implements AutoCloseable {
     private Health healthIn(BrokerTerm now, String refusal) {
         HaStatus ha = now.haStatus();
         if (!ha.isMaster() && !hasCaughtUp) {
-            return Health.notReady(
-                    "this slave has not caught up with a master yet: " + ha.state());
+            return Health.notReady("this slave has not caught up with a master yet: " + ha.state());
         }
         if (now.registration().isUnknown()) {
             return Health.notReady(
@@ -452,8 +451,7 @@ public final class BrokerServer implements AutoCloseable {
         if (!ha.isMaster()) {
             return Health.ready("slave: " + ha.state());
         }
-        return Health.ready(
-                refusal.isEmpty() ? "master" : "master, takes no messages: " + refusal);
+        return Health.ready(refusal.isEmpty() ? "master" : "master, takes no messages: " + refusal);
     }
 
     /** Number of pulls that wait for a message. */

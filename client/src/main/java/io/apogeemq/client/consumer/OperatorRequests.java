@@ -153,13 +153,7 @@ final class OperatorRequests implements ConsumerMember {
             subscriptions.topics().forEach(it -> rates.put(it, member.queues().rates(it).status()));
         }
         return new ConsumerRunningInfo(
-                properties,
-                subscriptions.all(),
-                table,
-                new TreeMap<>(),
-                rates,
-                Map.of(),
-                stacks);
+                properties, subscriptions.all(), table, new TreeMap<>(), rates, Map.of(), stacks);
     }
 
     private ProcessQueueInfo info(HeldQueue held) {

@@ -47,7 +47,17 @@ class MetricsLikeApacheIT {
 
     /** The values of these labels tell what kind of series it is, and must be alike too. */
     private static final Set<String> FIXED =
-            Set.of("le", "node_type", "otel_scope_name", "protocol_type", "storage_type", "storage_medium", "message_type", "consume_mode", "language", "version");
+            Set.of(
+                    "le",
+                    "node_type",
+                    "otel_scope_name",
+                    "protocol_type",
+                    "storage_type",
+                    "storage_medium",
+                    "message_type",
+                    "consume_mode",
+                    "language",
+                    "version");
 
     private final Path folder = Install.folderFor(MetricsLikeApacheIT.class);
 
@@ -64,7 +74,8 @@ class MetricsLikeApacheIT {
         assertTrue(expected.size() > 30, expected.toString());
 
         int port = TestPorts.next();
-        try (var servers = OurServers.start(Install.shared(), folder.resolve("ours"), exporter(port));
+        try (var servers =
+                        OurServers.start(Install.shared(), folder.resolve("ours"), exporter(port));
                 var clients = new OurClients(servers.nameServers())) {
             load(clients, port);
             Map<String, Set<String>> ours = shapes(scrape(port));
@@ -77,13 +88,20 @@ class MetricsLikeApacheIT {
     @Test
     void apachesAdminLibraryGetsAllThatTheExporterReads() {
         int port = TestPorts.next();
-        try (var servers = OurServers.start(Install.shared(), folder.resolve("polled"), exporter(port));
+        try (var servers =
+                        OurServers.start(
+                                Install.shared(), folder.resolve("polled"), exporter(port));
                 var clients = new OurClients(servers.nameServers())) {
             String topic = load(clients, port);
 
             List<String> figures = poll(servers, topic);
 
-            for (String figure : List.of("SNDBCK_PUT_NUMS 2", "TOPIC_PUT_NUMS 11", "consumeFailedMsgs 1", "diff 0")) {
+            for (String figure :
+                    List.of(
+                            "SNDBCK_PUT_NUMS 2",
+                            "TOPIC_PUT_NUMS 11",
+                            "consumeFailedMsgs 1",
+                            "diff 0")) {
                 assertTrue(figures.contains(figure), figure + " in " + figures);
             }
             assertEquals(13, figures.stream().filter(it -> it.startsWith("pmdt")).count());
@@ -101,7 +119,9 @@ class MetricsLikeApacheIT {
                         "-Duser.home=" + folder.resolve("home"),
                         "-cp",
                         Peer.ROCKETMQ_5.clientClassPath(),
-                        Path.of("src/test/peers/exporter/ExporterPoll.java").toAbsolutePath().toString(),
+                        Path.of("src/test/peers/exporter/ExporterPoll.java")
+                                .toAbsolutePath()
+                                .toString(),
                         servers.nameServers(),
                         servers.broker().address(),
                         topic,
@@ -126,11 +146,14 @@ class MetricsLikeApacheIT {
         Producer producer = clients.producer();
         OurClients.send(producer, topic, 0, 5);
         producer.send(List.of(OurClients.message(topic, 5), OurClients.message(topic, 6)));
-        producer.send(Message.builder(topic).body("soon").deliverAfter(Duration.ofSeconds(2)).build());
+        producer.send(
+                Message.builder(topic).body("soon").deliverAfter(Duration.ofSeconds(2)).build());
         producer.send(Message.builder(topic).body("far").deliverAfter(Duration.ofHours(2)).build());
         Message ordered = Message.builder(topic).body("ordered").build();
-        producer.send(ordered.withProperties(ordered.properties().with(PropertyKeys.SHARDING_KEY, "k")));
-        TransactionProducer transactions = clients.transactionProducer("payers", half -> TransactionState.UNKNOWN);
+        producer.send(
+                ordered.withProperties(ordered.properties().with(PropertyKeys.SHARDING_KEY, "k")));
+        TransactionProducer transactions =
+                clients.transactionProducer("payers", half -> TransactionState.UNKNOWN);
         for (TransactionState state : TransactionState.values()) {
             transactions.send(Message.builder(topic).body("half").build(), id -> state);
         }
@@ -156,13 +179,17 @@ class MetricsLikeApacheIT {
         Deadline.await(
                 () ->
                         scrape(port).stream()
-                                .filter(it -> it.startsWith(name + "{") && it.contains('"' + topic + '"'))
+                                .filter(
+                                        it ->
+                                                it.startsWith(name + "{")
+                                                        && it.contains('"' + topic + '"'))
                                 .anyMatch(it -> it.endsWith(" " + value)),
                 () -> name + " is not " + value);
     }
 
     private static List<String> scrape(int port) throws IOException {
-        URLConnection http = URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openConnection();
+        URLConnection http =
+                URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openConnection();
         http.setReadTimeout((int) Deadline.LONG.toMillis());
         try (InputStream in = http.getInputStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
@@ -174,10 +201,16 @@ class MetricsLikeApacheIT {
         Map<String, Set<String>> shapes = new TreeMap<>();
         for (String line : lines) {
             if (line.startsWith("rocketmq_") || line.startsWith("target_info")) {
-                Set<String> labels = shapes.computeIfAbsent(line.split("[{ ]", 2)[0], any -> new TreeSet<>());
+                Set<String> labels =
+                        shapes.computeIfAbsent(line.split("[{ ]", 2)[0], any -> new TreeSet<>());
                 LABEL.matcher(line)
                         .results()
-                        .forEach(it -> labels.add(FIXED.contains(it.group(1)) ? it.group() : it.group(1)));
+                        .forEach(
+                                it ->
+                                        labels.add(
+                                                FIXED.contains(it.group(1))
+                                                        ? it.group()
+                                                        : it.group(1)));
             }
         }
         return shapes;

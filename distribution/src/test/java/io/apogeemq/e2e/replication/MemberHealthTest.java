@@ -24,7 +24,8 @@ class MemberHealthTest {
         try (var group = new BrokerGroup(directory)) {
             BrokerServer slave = group.startSlave("b", 1);
             Health alone = slave.health();
-            assertTrue(alone.isAlive() && alone.reason().contains("not caught up"), alone.toString());
+            assertTrue(
+                    alone.isAlive() && alone.reason().contains("not caught up"), alone.toString());
             assertFalse(alone.isReady());
 
             BrokerServer master = group.startMaster("a");
@@ -56,12 +57,14 @@ class MemberHealthTest {
 
             awaitGauge(second, "apogee_broker_master", 1);
             assertTrue(gauge(second, "apogee_broker_epoch").get(0) > epoch);
-            await().atMost(Deadline.LONG).until(() -> second.health().equals(Health.ready("master")));
+            await().atMost(Deadline.LONG)
+                    .until(() -> second.health().equals(Health.ready("master")));
         }
     }
 
     private static void awaitGauge(BrokerServer broker, String name, double value) {
-        await().atMost(Deadline.LONG).untilAsserted(() -> assertEquals(List.of(value), gauge(broker, name)));
+        await().atMost(Deadline.LONG)
+                .untilAsserted(() -> assertEquals(List.of(value), gauge(broker, name)));
     }
 
     private static List<Double> gauge(BrokerServer broker, String name) {
