@@ -23,7 +23,7 @@
         <failover.rounds>1</failover.rounds>
         <!-- Whether GrowthIT runs. -->
         <growth.live>false</growth.live>
-        <!-- Whether DeploymentIT runs. It needs Helm, Docker Compose and systemd-analyze. -->
+        <!-- Whether the tests of deploy/ run. They need Helm, Docker Compose and systemd-analyze. -->
         <deployment.tools>false</deployment.tools>
         <!-- How often KilledMasterIT and CopyIT kill a broker. -->
         <dedup.kills>2</dedup.kills>
@@ -196,6 +196,13 @@
             <groupId>org.seleniumhq.selenium</groupId>
             <artifactId>selenium-support</artifactId>
             <version>${selenium.version}</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <!-- Reads what Helm and Docker Compose render. -->
+            <groupId>org.yaml</groupId>
+            <artifactId>snakeyaml</artifactId>
+            <version>2.5</version>
             <scope>test</scope>
         </dependency>
         <dependency>

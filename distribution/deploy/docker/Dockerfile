@@ -1,0 +1,29 @@
+# Build it in the unpacked archive:
+#   docker build -t apogeemq -f deploy/docker/Dockerfile .
+ARG BASE=eclipse-temurin:17-jre
+FROM ${BASE}
+
+LABEL org.opencontainers.image.title="ApogeeMQ" \
+      org.opencontainers.image.licenses="Apache-2.0"
+
+# Group 0 may write too, for platforms that choose the user id themselves.
+RUN install -d -o 10001 -g 0 -m 0770 /var/lib/apogeemq
+
+COPY LICENSE THIRD-PARTY.txt sbom.cdx.json /opt/apogeemq/
+COPY lib /opt/apogeemq/lib
+COPY bin /opt/apogeemq/bin
+COPY conf /opt/apogeemq/conf
+
+ENV PATH=/opt/apogeemq/bin:${PATH}
+ENV APOGEE_STATE_DIR=/var/lib/apogeemq
+ENV APOGEE_LOG_TO=stdout
+ENV APOGEE_METRICS_PROM_EXPORTER_HOST=0.0.0.0
+
+USER 10001:10001
+WORKDIR /var/lib/apogeemq
+VOLUME /var/lib/apogeemq
+
+# NameServer, controller; broker (VIP channel, clients, slaves); metrics and health of the three; console.
+EXPOSE 9876 9878 10909 10911 10912 5557 5558 5559 8280
+
+CMD ["mqstandalone"]

@@ -1,0 +1,49 @@
+# A NameServer and a broker for development. In the unpacked archive:
+#   docker compose -f deploy/docker/compose.yaml up --build --wait
+name: apogeemq
+
+services:
+  apogeemq:
+    build:
+      context: ../..
+      dockerfile: deploy/docker/Dockerfile
+    command:
+      - mqstandalone
+      - --consoleBind=0.0.0.0
+      - --consoleHosts=localhost,127.0.0.1
+      # The default, the host name, changes with each container.
+      - brokerName=broker-a
+      # Where clients connect. For clients in other containers of this network: MQ_HOST=apogeemq.
+      - brokerIP1=${MQ_HOST:-127.0.0.1}
+    environment:
+      NAMESRV_ADDR: 127.0.0.1:9876
+    # There is no access control, so the ports are published on loopback only.
+    ports:
+      - 127.0.0.1:9876:9876
+      - 127.0.0.1:10909:10909
+      - 127.0.0.1:10911:10911
+      - 127.0.0.1:5557:5557
+      - 127.0.0.1:8280:8280
+    volumes:
+      - state:/var/lib/apogeemq
+    healthcheck:
+      # Bash, because an image of a JRE need not have curl.
+      test:
+        - CMD
+        - bash
+        - -c
+        - exec 3<>/dev/tcp/127.0.0.1/5557 && printf 'GET /readyz HTTP/1.0\r\nHost:127.0.0.1\r\n\r\n' >&3 && head -n 1 <&3 | grep -q ' 200 '
+      interval: 5s
+      timeout: 3s
+      start_period: 60s
+    init: true
+    restart: unless-stopped
+    stop_grace_period: 2m
+    mem_limit: 1g
+    cap_drop:
+      - ALL
+    security_opt:
+      - no-new-privileges:true
+
+volumes:
+  state:

@@ -1,0 +1,157 @@
+{{/* A map as Java properties. YAML's numbers are floats, which would be printed with an exponent. */}}
+{{- define "apogeemq.properties" -}}
+{{- range $key, $value := . }}
+{{ $key }}={{ if kindIs "float64" $value }}{{ toJson $value }}{{ else }}{{ $value }}{{ end }}
+{{- end }}
+{{- end }}
+
+{{/*
+Three pods of one kind, with their settings, names and disruption budget. Takes a dict:
+  root      the chart's context
+  name      what follows the release's name
+  values    .Values.namesrv or .Values.broker
+  settings  what the chart sets; it wins over values.settings
+  program   the script to run, and podSetting, its one setting that differs between pods
+  ports     numbers by name; "http" serves the probes
+*/}}
+{{- define "apogeemq.group" -}}
+{{- $all := .root.Values -}}
+{{- $name := printf "%s-%s" .root.Release.Name .name -}}
+{{- if gt (len $name) 52 }}{{ fail (printf "'%s' is longer than the 52 characters of a StatefulSet's name: shorten the release's name" $name) }}{{ end -}}
+{{- $labels := dict "app.kubernetes.io/name" "apogeemq" "app.kubernetes.io/instance" .root.Release.Name "app.kubernetes.io/component" .name | toYaml -}}
+{{- $properties := include "apogeemq.properties" (mergeOverwrite (deepCopy .values.settings) .settings) | trim -}}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}
+  labels: {{- $labels | nindent 4 }}
+data:
+  server.conf: | {{- $properties | nindent 4 }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+  labels: {{- $labels | nindent 4 }}
+spec:
+  clusterIP: None
+  # Members must find each other in order to become ready.
+  publishNotReadyAddresses: true
+  selector: {{- $labels | nindent 4 }}
+  ports:
+    {{- range $port, $number := .ports }}
+    - {name: {{ $port }}, port: {{ $number }}}
+    {{- end }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ $name }}
+  labels: {{- $labels | nindent 4 }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{- $labels | nindent 6 }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  labels: {{- $labels | nindent 4 }}
+spec:
+  serviceName: {{ $name }}
+  replicas: 3
+  # After a power cut a group may need all its members before the first is ready.
+  podManagementPolicy: Parallel
+  # Brokers register again with a restarted NameServer before the next one goes.
+  minReadySeconds: 30
+  updateStrategy:
+    type: {{ $all.updateStrategy }}
+  selector:
+    matchLabels: {{- $labels | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- $labels | nindent 8 }}
+      annotations:
+        checksum/settings: {{ sha256sum $properties | quote }}
+        prometheus.io/scrape: "true"
+        prometheus.io/port: {{ .ports.http | quote }}
+    spec:
+      automountServiceAccountToken: false
+      # The variables of a Service named apogee-* would be read as settings.
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 120
+      imagePullSecrets: {{ toJson $all.imagePullSecrets }}
+      nodeSelector: {{ toJson $all.nodeSelector }}
+      tolerations: {{ toJson $all.tolerations }}
+      {{- if $all.spreadOverNodes }}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {{- $labels | nindent 18 }}
+      {{- end }}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+        - name: server
+          image: {{ required "name the image that you have built: --set image=NAME:TAG" $all.image | quote }}
+          imagePullPolicy: {{ $all.imagePullPolicy }}
+          command: [{{ .program }}, -c, /etc/apogeemq/server.conf, {{ quote .podSetting }}]
+          env:
+            - name: POD_IP
+              valueFrom: {fieldRef: {fieldPath: status.podIP}}
+            - name: POD_INDEX
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}
+            - name: NAMESRV_ADDR
+              value: {{ include "apogeemq.addresses" (list .root 9876) | quote }}
+            - name: APOGEE_LOG_FORMAT
+              value: {{ quote $all.logFormat }}
+            # A pod returns with another address; the JVM would remember the old one for 30 s.
+            - name: JAVA_OPT
+              value: {{ printf "-Dsun.net.inetaddr.ttl=2 %s" .values.javaOptions | trim | quote }}
+          ports:
+            {{- range $port, $number := .ports }}
+            - {name: {{ $port }}, containerPort: {{ $number }}}
+            {{- end }}
+          # /healthz answers during a long recovery too, so only the JVM's start needs patience.
+          livenessProbe:
+            httpGet: {path: /healthz, port: http}
+            initialDelaySeconds: 10
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /readyz, port: http}
+            periodSeconds: 5
+            timeoutSeconds: 5
+          resources: {{ toJson .values.resources }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: state, mountPath: /var/lib/apogeemq}
+            - {name: settings, mountPath: /etc/apogeemq, readOnly: true}
+            # Native libraries are unpacked there.
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - {name: settings, configMap: {name: {{ $name }}}}
+        - {name: tmp, emptyDir: {}}
+  volumeClaimTemplates:
+    - metadata:
+        name: state
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ quote .values.storage.size }}}
+{{- end }}

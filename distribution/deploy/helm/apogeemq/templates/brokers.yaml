@@ -1,0 +1,18 @@
+{{- range .Values.broker.names }}
+{{- if or (eq . "namesrv") (not (regexMatch "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$" .)) }}
+{{- fail (printf "broker name '%s' can't name its pods: use a-z, 0-9 and '-', and not 'namesrv'" .) }}
+{{- end }}
+---
+{{ include "apogeemq.group" (dict
+  "root" $
+  "name" .
+  "values" $.Values.broker
+  "settings" (dict
+    "brokerName" .
+    "namesrvAddr" (include "apogeemq.addresses" (list $ 9876))
+    "enableControllerMode" "true"
+    "controllerAddr" (include "apogeemq.addresses" (list $ 9878)))
+  "program" "mqbroker"
+  "podSetting" "brokerIP1=$(POD_IP)"
+  "ports" (dict "vip" 10909 "broker" 10911 "replication" 10912 "http" 5557)) }}
+{{- end }}

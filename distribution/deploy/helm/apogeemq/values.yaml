@@ -1,0 +1,44 @@
+# Required: the image that you have built from deploy/docker/Dockerfile, with its tag.
+image: ""
+imagePullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# No two members of a group on one node. Needs three nodes; false is for trying it out.
+spreadOverNodes: true
+nodeSelector: {}
+tolerations: []
+
+# OnDelete lets you choose the order of restarts, as docs/operating/upgrading.md asks.
+updateStrategy: RollingUpdate
+
+# text or json
+logFormat: text
+
+# Three pods, each a NameServer with a controller.
+namesrv:
+  # Keys of docs/reference/configuration.md. Leave ports, addresses and paths to the chart.
+  settings: {}
+  javaOptions: ""
+  resources:
+    requests: {cpu: 100m, memory: 768Mi}
+    limits: {memory: 768Mi}
+  storage:
+    size: 1Gi
+    className: ""
+
+# Three pods for each name: a master and two slaves.
+broker:
+  names: [broker-a]
+  settings:
+    brokerClusterName: DefaultCluster
+    # No message is accepted that only one pod would have.
+    minInSyncReplicas: 2
+    flushDiskType: ASYNC_FLUSH
+  javaOptions: ""
+  # What the JVM leaves of the memory is the page cache, from which consumers read.
+  resources:
+    requests: {cpu: "1", memory: 6Gi}
+    limits: {memory: 6Gi}
+  storage:
+    size: 100Gi
+    className: ""

@@ -1,0 +1,114 @@
+package io.apogeemq.e2e.deploy;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.e2e.Install;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Test;
+
+/** The archive says which libraries it has, and has all that they and the Dockerfile need. */
+class ArchiveIT {
+    private static final Path HOME = Install.shared().home();
+    private static final Pattern RATIS_CLASS = Pattern.compile("org/apache/ratis/[\\w/$]+");
+    private static final Pattern OF_OTHER_TRANSPORTS =
+            Pattern.compile(".*(Grpc|/NettyUtils)(\\$.*)?");
+
+    @Test
+    void theSbomAndTheNoticesNameEveryLibraryAndNoOther() throws IOException {
+        Node sbom = Node.documents(Files.readString(HOME.resolve("sbom.cdx.json"))).get(0);
+        String notices = Files.readString(HOME.resolve("THIRD-PARTY.txt"));
+
+        Set<String> listed = new TreeSet<>();
+        for (Node component : sbom.at("components").items()) {
+            String name = component.text("name");
+            String version = component.text("version");
+            assertTrue(notices.contains(":" + name + ":" + version + "\n"), name);
+            listed.add(name + "-" + (name.equals("ratis-thirdparty-misc") ? "trimmed" : version));
+        }
+
+        Set<String> shipped = new TreeSet<>();
+        for (Path jar : jars(HOME.resolve("lib"))) {
+            shipped.add(jar.getFileName().toString().replaceAll("(-linux-\\w+)?\\.jar$", ""));
+        }
+        shipped.removeIf(name -> name.startsWith("apogeemq-"));
+        assertEquals(shipped, listed);
+        assertEquals(
+                HOME.getFileName().toString(),
+                "apogeemq-" + sbom.text("metadata", "component", "version"));
+    }
+
+    @Test
+    void ratisNeedsNothingThatWasCutFromItsLibraries() throws IOException {
+        Map<String, String> classes = classesIn(HOME.resolve("lib/controller"));
+        classes.keySet().removeIf(OF_OTHER_TRANSPORTS.asMatchPredicate());
+
+        Set<String> missing = new TreeSet<>();
+        classes.forEach(
+                (name, bytes) -> {
+                    // Ratis' settings mention TlsConf, but only other transports create one.
+                    if (!name.contains("/thirdparty/") && !name.contains("/TlsConf")) {
+                        RATIS_CLASS
+                                .matcher(bytes)
+                                .results()
+                                .map(MatchResult::group)
+                                .filter(used -> !classes.containsKey(used))
+                                .forEach(used -> missing.add(name + " needs " + used));
+                    }
+                });
+
+        assertTrue(classes.containsKey("org/apache/ratis/server/RaftServer"));
+        assertEquals(Set.of(), missing, "add them in src/main/assembly/ratis-thirdparty.xml");
+    }
+
+    @Test
+    void hasWhatTheDockerfileCopies() throws IOException {
+        List<String> sources =
+                Files.readAllLines(HOME.resolve("deploy/docker/Dockerfile")).stream()
+                        .filter(line -> line.startsWith("COPY "))
+                        .map(line -> line.substring("COPY ".length(), line.lastIndexOf(' ')))
+                        .flatMap(words -> Stream.of(words.split(" ", -1)))
+                        .toList();
+
+        assertFalse(sources.isEmpty());
+        sources.forEach(source -> assertTrue(Files.exists(HOME.resolve(source)), source));
+    }
+
+    /** The bytes of each class as text, in which the names of the classes that it uses can be read. */
+    private static Map<String, String> classesIn(Path folder) throws IOException {
+        Map<String, String> classes = new HashMap<>();
+        for (Path jar : jars(folder)) {
+            try (ZipFile zip = new ZipFile(jar.toFile())) {
+                for (ZipEntry entry : Collections.list(zip.entries())) {
+                    if (entry.getName().endsWith(".class")) {
+                        classes.put(
+                                entry.getName().replace(".class", ""),
+                                new String(zip.getInputStream(entry).readAllBytes(), ISO_8859_1));
+                    }
+                }
+            }
+        }
+        return classes;
+    }
+
+    private static List<Path> jars(Path folder) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(file -> file.toString().endsWith(".jar")).toList();
+        }
+    }
+}

@@ -1,0 +1,208 @@
+package io.apogeemq.e2e.deploy;
+
+import static java.util.stream.Collectors.joining;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.OsProcess;
+import io.apogeemq.e2e.OurClients;
+import io.apogeemq.e2e.Received;
+import io.apogeemq.remoting.server.TestPorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The chart gives a cluster that keeps its messages while pods die and return at other addresses. */
+@EnabledIfSystemProperty(named = "deployment.tools", matches = "true")
+class HelmChartIT {
+    private static final String NAMESPACE = "shop";
+    private static final String IMAGE = "--set=image=apogeemq:test";
+    private static final String TOPIC = "Orders";
+
+    @AutoClose private static final Stage STAGE = new Stage(HelmChartIT.class);
+    private static final String CHART = STAGE.deployFile("helm/apogeemq").toString();
+
+    private int addresses;
+
+    @Test
+    void passesTheLinter() {
+        STAGE.run("helm", "lint", "--strict", CHART, IMAGE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"image=, --set image", "broker.names={Broker_A}, 'Broker_A'"})
+    void saysWhatIsWrongWithAValue(String value, String advice) {
+        OsProcess helm = STAGE.finish("helm", "template", "mq", CHART, IMAGE, "--set=" + value);
+
+        assertEquals(1, helm.awaitExit(Deadline.LONG));
+        assertTrue(String.join("\n", helm.err()).contains(advice), helm::toString);
+    }
+
+    @Test
+    void givesEachBrokerNameTheSettings() throws IOException {
+        Path values =
+                Files.writeString(
+                        STAGE.folder().resolve("values.yaml"),
+                        "broker: {names: [a, b], settings: {maxUnflushedBytes: 1073741824}}");
+
+        List<Node> objects = render("--values=" + values);
+
+        for (String name : List.of("a", "b")) {
+            List<String> lines =
+                    find(objects, "ConfigMap", name).text("data", "server.conf").lines().toList();
+            assertTrue(
+                    lines.containsAll(
+                            List.of(
+                                    "brokerName=" + name,
+                                    "maxUnflushedBytes=1073741824",
+                                    "minInSyncReplicas=2")),
+                    lines::toString);
+        }
+    }
+
+    @Test
+    void survivesTheLossOfPods() throws IOException {
+        List<Node> objects = render("--set=broker.settings.mappedFileSizeCommitLog=16777216");
+        List<Pod> namesrvs = pods(objects, "namesrv");
+        List<Pod> brokers = pods(objects, "broker-a");
+        // Brokers first: the names of the others don't resolve yet.
+        List<Pod> all = Stream.concat(brokers.stream(), namesrvs.stream()).toList();
+        assumeTrue(
+                all.stream().flatMap(pod -> pod.ports().stream()).allMatch(TestPorts::isFree),
+                "a server on this machine has one of the chart's ports");
+        startAll(all);
+        createTopic(namesrvs);
+        Set<String> sent = new HashSet<>(send(namesrvs, 0));
+
+        Pod master = awaitMaster(namesrvs, brokers);
+        master.kill();
+        namesrvs.get(0).kill();
+        awaitMaster(namesrvs.subList(1, 3), brokers.stream().filter(it -> it != master).toList());
+        sent.addAll(send(namesrvs.subList(1, 3), 10));
+        startAll(List.of(namesrvs.get(0), master));
+
+        all.forEach(Pod::kill);
+        List<String> used = all.stream().map(Pod::ip).toList();
+        for (int i = 0; i < all.size(); i++) {
+            all.get(i).start(used.get((i + 1) % all.size())); // each gets another's address
+        }
+        all.forEach(Pod::awaitProbes);
+        awaitMaster(namesrvs, brokers);
+        sent.addAll(send(namesrvs, 20));
+
+        try (OurClients clients = new OurClients(addressesOf(namesrvs))) {
+            Received received = new Received();
+            clients.consumer("billing", TOPIC, received);
+            received.awaitAll(sent);
+        }
+    }
+
+    private void startAll(List<Pod> pods) throws IOException {
+        // The process id keeps test runs on one machine apart.
+        long pid = ProcessHandle.current().pid();
+        for (Pod pod : pods) {
+            pod.start("127.%d.%d.%d".formatted(1 + (pid >> 8) % 250, pid & 255, ++addresses));
+        }
+        pods.forEach(Pod::awaitProbes);
+    }
+
+    private static void createTopic(List<Pod> namesrvs) {
+        try (AdminClient admin = AdminClient.connect(addressesOf(namesrvs))) {
+            TopicConfig topic = TopicConfig.of(TOPIC, 2, 2, QueuePermission.READ_WRITE);
+            untilItWorks(
+                    () -> admin.topics().update(admin.cluster().master("broker-a").address(), topic));
+        }
+    }
+
+    /** Sends ten messages, as soon as the master has a slave in sync, and returns their keys. */
+    private static Set<String> send(List<Pod> namesrvs, int first) {
+        Set<String> keys = new HashSet<>();
+        untilItWorks(
+                () -> {
+                    try (OurClients clients = new OurClients(addressesOf(namesrvs))) {
+                        keys.addAll(
+                                OurClients.send(clients.producer(), TOPIC, first, first + 10)
+                                        .keySet());
+                    }
+                });
+        return keys;
+    }
+
+    private static Pod awaitMaster(List<Pod> namesrvs, List<Pod> candidates) {
+        List<Pod> found = new ArrayList<>();
+        try (AdminClient admin = AdminClient.connect(addressesOf(namesrvs))) {
+            Deadline.await(
+                    () -> {
+                        List<String> masters =
+                                admin.cluster().brokers().stream()
+                                        .filter(BrokerNode::isMaster)
+                                        .map(BrokerNode::address)
+                                        .toList();
+                        candidates.stream()
+                                .filter(pod -> masters.contains(pod.address("broker")))
+                                .forEach(found::add);
+                        return !found.isEmpty();
+                    },
+                    () -> "no master among the running pods: " + admin.cluster().brokers());
+        }
+        return found.get(0);
+    }
+
+    private static void untilItWorks(Runnable request) {
+        List<MqException> refusals = new ArrayList<>();
+        Deadline.await(
+                () -> {
+                    try {
+                        request.run();
+                        return true;
+                    } catch (MqException refused) {
+                        refusals.add(0, refused);
+                        return false;
+                    }
+                },
+                () -> "still refused: " + refusals.get(0));
+    }
+
+    private static String addressesOf(List<Pod> namesrvs) {
+        return namesrvs.stream().map(pod -> pod.address("namesrv")).collect(joining(";"));
+    }
+
+    private static List<Node> render(String option) {
+        return Node.documents(
+                STAGE.run("helm", "template", "mq", CHART, "-n", NAMESPACE, IMAGE, option));
+    }
+
+    private static List<Pod> pods(List<Node> objects, String group) throws IOException {
+        Node set = find(objects, "StatefulSet", group);
+        List<Pod> pods = new ArrayList<>();
+        for (int i = 0; i < Integer.parseInt(set.text("spec", "replicas")); i++) {
+            pods.add(new Pod(STAGE, NAMESPACE, set, find(objects, "ConfigMap", group), i));
+        }
+        return pods;
+    }
+
+    private static Node find(List<Node> objects, String kind, String group) {
+        return objects.stream()
+                .filter(object -> object.text("kind").equals(kind))
+                .filter(object -> object.text("metadata", "name").equals("mq-" + group))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no " + kind + " for " + group));
+    }
+}
