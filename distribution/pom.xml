@@ -21,6 +21,8 @@
         <manyBrokers.full>false</manyBrokers.full>
         <!-- How often FailoverIT plays each fault. -->
         <failover.rounds>1</failover.rounds>
+        <!-- Whether MetricsLikeApacheIT runs. -->
+        <metrics.apache>false</metrics.apache>
         <!-- Whether GrowthIT runs. -->
         <growth.live>false</growth.live>
         <!-- Whether the tests of deploy/ run. They need Helm, Docker Compose and systemd-analyze. -->
@@ -361,6 +363,7 @@
                                 <manyQueues>${manyQueues}</manyQueues>
                                 <manyBrokers.full>${manyBrokers.full}</manyBrokers.full>
                                 <failover.rounds>${failover.rounds}</failover.rounds>
+                                <metrics.apache>${metrics.apache}</metrics.apache>
                                 <growth.live>${growth.live}</growth.live>
                                 <deployment.tools>${deployment.tools}</deployment.tools>
                                 <dedup.kills>${dedup.kills}</dedup.kills>
@@ -388,6 +391,7 @@
                 <manyQueues>100000</manyQueues>
                 <manyBrokers.full>true</manyBrokers.full>
                 <failover.rounds>10</failover.rounds>
+                <metrics.apache>true</metrics.apache>
                 <growth.live>true</growth.live>
                 <deployment.tools>true</deployment.tools>
                 <dedup.kills>20</dedup.kills>

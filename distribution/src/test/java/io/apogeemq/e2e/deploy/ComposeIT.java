@@ -69,7 +69,8 @@ class ComposeIT {
         environment.put("NAMESRV_ADDR", "127.0.0.1:" + namesrvPort);
         environment.put("APOGEE_METRICS_PROM_EXPORTER_PORT", Integer.toString(healthPort));
         List<String> command = new ArrayList<>(service.at("command").texts());
-        command.addAll(1, List.of("-n", Integer.toString(namesrvPort), "--consolePort=" + consolePort));
+        command.addAll(
+                1, List.of("-n", Integer.toString(namesrvPort), "--consolePort=" + consolePort));
         command.add("listenPort=" + brokerPort);
         OsProcess server = stage.start("container", environment, command);
         server.awaitLine(line -> line.startsWith("The broker[broker-a,"), "of the broker");

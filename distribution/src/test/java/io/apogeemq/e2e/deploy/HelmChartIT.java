@@ -127,7 +127,9 @@ class HelmChartIT {
         try (AdminClient admin = AdminClient.connect(addressesOf(namesrvs))) {
             TopicConfig topic = TopicConfig.of(TOPIC, 2, 2, QueuePermission.READ_WRITE);
             untilItWorks(
-                    () -> admin.topics().update(admin.cluster().master("broker-a").address(), topic));
+                    () ->
+                            admin.topics()
+                                    .update(admin.cluster().master("broker-a").address(), topic));
         }
     }
 
