@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The messages that consumer groups gave up: lists them, and has brokers send them again.
@@ -111,6 +113,37 @@ public final class DeadLetters {
      * @throws NotFoundException if the group has no dead letters, or they can't be read
      */
     public List<LocatedMessage> find(String group, DeadLetterFilter filter, int maxMessages) {
+        TopicReader reader = reader(group);
+        List<LocatedMessage> all = new ArrayList<>();
+        for (MessageQueue queue : reader.queues()) {
+            int full = all.size() + Math.min(maxMessages, Integer.MAX_VALUE - all.size());
+            read(reader, queue, filter, letter -> all.add(letter) && all.size() < full);
+        }
+        all.sort(Comparator.comparingLong(located -> located.message().storeTimestamp()));
+        return List.copyOf(all.subList(0, Math.min(maxMessages, all.size())));
+    }
+
+    /**
+     * Passes on the selected dead letters of a group without keeping them: broker by broker, oldest
+     * first.
+     *
+     * @throws NotFoundException if the group has no dead letters, or they can't be read
+     */
+    public void forEach(String group, DeadLetterFilter filter, Consumer<LocatedMessage> action) {
+        TopicReader reader = reader(group);
+        for (MessageQueue queue : reader.queues()) {
+            read(
+                    reader,
+                    queue,
+                    filter,
+                    letter -> {
+                        action.accept(letter);
+                        return true;
+                    });
+        }
+    }
+
+    private TopicReader reader(String group) {
         String topic = topic(group);
         TopicReader reader =
                 new TopicReader(calls, topic, GroupName.TOOLS_CONSUMER, topics.route(topic));
@@ -123,29 +156,28 @@ public final class DeadLetters {
                             + topic
                             + " -r 1 -w 1 -p 6'");
         }
-        List<LocatedMessage> all = new ArrayList<>();
-        for (MessageQueue queue : reader.queues()) {
-            List<LocatedMessage> found = new ArrayList<>();
-            reader.read(
-                    queue,
-                    filter.beginMillis() > 0
-                            ? reader.offsetAt(queue, filter.beginMillis())
-                            : reader.minOffset(queue),
-                    reader.maxOffset(queue),
-                    message -> {
-                        if (filter.matches(
-                                message.properties(),
-                                message.offsetMsgId(),
-                                message.storeTimestamp())) {
-                            found.add(new LocatedMessage(queue.brokerName(), message));
-                        }
-                        return found.size() < maxMessages
-                                && message.storeTimestamp() <= filter.endMillis();
-                    });
-            all.addAll(found);
-        }
-        all.sort(Comparator.comparingLong(located -> located.message().storeTimestamp()));
-        return List.copyOf(all.subList(0, Math.min(maxMessages, all.size())));
+        return reader;
+    }
+
+    /** @param wantsMore takes a dead letter, and says whether it wants the next one */
+    private static void read(
+            TopicReader reader,
+            MessageQueue queue,
+            DeadLetterFilter filter,
+            Predicate<LocatedMessage> wantsMore) {
+        reader.read(
+                queue,
+                filter.beginMillis() > 0
+                        ? reader.offsetAt(queue, filter.beginMillis())
+                        : reader.minOffset(queue),
+                reader.maxOffset(queue),
+                message ->
+                        filter.matches(
+                                        message.properties(),
+                                        message.offsetMsgId(),
+                                        message.storeTimestamp())
+                                ? wantsMore.test(new LocatedMessage(queue.brokerName(), message))
+                                : message.storeTimestamp() <= filter.endMillis());
     }
 
     /** Makes a broker send dead letters of a group again. Doesn't wait for completion. */

@@ -55,7 +55,11 @@ public final class Transactions {
      * @param offsetMsgId id of its message in TRANS_CHECK_MAX_TIME_TOPIC
      */
     public void resume(String offsetMsgId) {
-        String brokerAddress = Messages.addressOf(MessageId.parse(offsetMsgId));
+        resume(Messages.addressOf(MessageId.parse(offsetMsgId)), offsetMsgId);
+    }
+
+    /** Like {@link #resume(String)}, on a master that need not be the one in the id. */
+    public void resume(String brokerAddress, String offsetMsgId) {
         calls.ask(
                 "the resumption of transaction '" + offsetMsgId + "'",
                 brokerAddress,

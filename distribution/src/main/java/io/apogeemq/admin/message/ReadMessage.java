@@ -16,7 +16,7 @@ import java.util.Optional;
  * A stored message, formatted for output. A body that isn't UTF-8 text or can't be decompressed is
  * printed in Base64 as stored.
  */
-record ReadMessage(String brokerName, MessageExt message) implements JsonBody {
+public record ReadMessage(String brokerName, MessageExt message) implements JsonBody {
 
     /** One line in the format of RocketMQ's tool, for scripts. */
     String line() {
