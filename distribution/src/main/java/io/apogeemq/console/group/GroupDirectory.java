@@ -5,16 +5,17 @@ import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.console.fanout.Answers;
+import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.protocol.lag.GroupSummary;
 import io.apogeemq.remoting.protocol.lag.GroupSummary.Letters;
 import io.apogeemq.remoting.protocol.lag.Lag;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -35,12 +36,8 @@ public record GroupDirectory(List<GroupSummary> groups, List<String> problems) {
     public static GroupDirectory read(AdminClient admin) {
         SortedMap<String, GroupSummary> all = new TreeMap<>();
         List<String> problems = new ArrayList<>();
-        Set<String> asked = new HashSet<>();
         boolean lacksDeadLetters = false;
-        for (BrokerNode broker : admin.cluster().brokers()) {
-            if (!asked.add(broker.brokerName())) {
-                continue;
-            }
+        for (BrokerNode broker : Answers.onePerName(admin)) {
             try {
                 var rows = admin.backlog().summaries(broker.address());
                 lacksDeadLetters |= rows.isEmpty();
@@ -58,6 +55,29 @@ public record GroupDirectory(List<GroupSummary> groups, List<String> problems) {
             }
         }
         return new GroupDirectory(List.copyOf(all.values()), problems);
+    }
+
+    /** The group of this name. */
+    public Optional<GroupSummary> find(String group) {
+        return groups.stream().filter(it -> it.group().equals(group)).findAny();
+    }
+
+    /**
+     * The group of this name.
+     *
+     * @throws HttpError if no broker knows it
+     */
+    public GroupSummary require(String group) {
+        return find(group)
+                .orElseThrow(
+                        () ->
+                                problems.isEmpty()
+                                        ? new HttpError(
+                                                404,
+                                                "no registered broker knows a consumer group '"
+                                                        + group
+                                                        + "'")
+                                        : new HttpError(503, problems.get(0)));
     }
 
     /** RocketMQ's brokers tell the members only group by group, so they stay unknown. */

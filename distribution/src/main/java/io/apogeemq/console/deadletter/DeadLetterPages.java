@@ -1,0 +1,143 @@
+package io.apogeemq.console.deadletter;
+
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.console.api.Default;
+import io.apogeemq.console.api.Doc;
+import io.apogeemq.console.api.PageOnly;
+import io.apogeemq.console.api.Range;
+import io.apogeemq.console.frame.Cached;
+import io.apogeemq.console.frame.Call;
+import io.apogeemq.console.frame.Site;
+import io.apogeemq.console.group.GroupDirectory;
+import io.apogeemq.console.message.Found;
+import io.apogeemq.console.message.MessageFinder;
+import io.apogeemq.console.message.MessageRow;
+import io.apogeemq.console.message.Search;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.lag.GroupSummary;
+import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The dead letters of one group. */
+public final class DeadLetterPages {
+    /** A page of a search. */
+    public record Query(
+            Selection selection,
+            @Doc("Any id of a message") String id,
+            @Doc("'next' of the previous page") String before,
+            @Default("50") @Range(min = 1, max = 200) int limit) {
+        public boolean isFiltered() {
+            return !selection.isAll() || !id.isBlank();
+        }
+    }
+
+    /** A dead letter. It stays after a redrive, until it expires. */
+    public record Letter(
+            MessageRow message,
+            String originTopic,
+            @Doc("Start of the latest known redrive that sent it") OptionalLong redrivenMillis) {}
+
+    /**
+     * Dead letters, the latest first.
+     *
+     * @param filter with relative times fixed, so that a redrive takes what was shown
+     * @param redrives empty if the brokers can't redrive
+     */
+    public record Listing(
+            List<Letter> deadLetters,
+            @Doc("Dead letters that were looked at") long scanned,
+            @Doc("Pass it as 'before' to go on; absent at the end") Optional<String> next,
+            List<String> problems,
+            @PageOnly GroupSummary.Letters total,
+            @PageOnly DeadLetterFilter filter,
+            @PageOnly Optional<RedrivePages.Redrives> redrives) {}
+
+    private final AdminClient admin;
+    private final Letters letters;
+    private final RedrivePages redrivePages;
+    private final Cached<GroupDirectory> directory;
+
+    public DeadLetterPages(
+            Site site, AdminClient admin, MessageFinder finder, Cached<GroupDirectory> directory) {
+        this.admin = admin;
+        this.letters = new Letters(finder);
+        this.directory = directory;
+        this.redrivePages = new RedrivePages(site, admin, finder);
+        new Exports(site, admin);
+        site.view("/dlq/{group}", Query.class, Listing.class, this::list)
+                .page("deadletter/letters.jte")
+                .api("Search the dead letters of a group, the latest first");
+    }
+
+    private Listing list(Call call, Query query) {
+        Selection selection = query.selection();
+        DeadLetterFilter filter = selection.filter(call, Set.of());
+        GroupDirectory groups = directory.get();
+        if (admin.topics().findRoute(selection.topic()).isEmpty()) {
+            groups.require(selection.group());
+            var none = new RedrivePages.Redrives(List.of(), List.of());
+            return new Listing(
+                    List.of(),
+                    0,
+                    Optional.empty(),
+                    groups.problems(),
+                    GroupSummary.Letters.NONE,
+                    filter,
+                    Optional.of(none));
+        }
+        Search search =
+                Search.of(
+                        call,
+                        selection.topic(),
+                        it ->
+                                filter.matches(
+                                        it.properties(), it.offsetMsgId(), it.storeTimestamp()),
+                        selection.from(),
+                        selection.to(),
+                        query.before(),
+                        query.limit());
+        Found found = letters.search(search, query.id().strip(), filter.key());
+        Optional<RedrivePages.Redrives> redrives = redrives(selection.group());
+        List<Redrive> known = redrives.map(RedrivePages.Redrives::redrives).orElse(List.of());
+        return new Listing(
+                found.messages().stream().map(row -> letter(row, known)).toList(),
+                found.scanned(),
+                found.next(),
+                Stream.concat(
+                                found.problems().stream(),
+                                redrives.stream().flatMap(it -> it.problems().stream()))
+                        .toList(),
+                groups.find(selection.group())
+                        .map(GroupSummary::deadLetters)
+                        .orElse(GroupSummary.Letters.NONE),
+                filter,
+                redrives);
+    }
+
+    private Optional<RedrivePages.Redrives> redrives(String group) {
+        try {
+            return Optional.of(redrivePages.of(group));
+        } catch (MqException e) {
+            return e instanceof BrokerRefusedException refused
+                            && refused.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED
+                    ? Optional.empty()
+                    : Optional.of(new RedrivePages.Redrives(List.of(), List.of(e.getMessage())));
+        }
+    }
+
+    private static Letter letter(MessageRow row, List<Redrive> redrives) {
+        return new Letter(
+                row,
+                DeadLetterFilter.originTopic(row.properties()),
+                redrives.stream()
+                        .filter(it -> it.hasSent(row))
+                        .mapToLong(Redrive::beganMillis)
+                        .max());
+    }
+}

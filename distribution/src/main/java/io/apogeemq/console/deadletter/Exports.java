@@ -1,0 +1,106 @@
+package io.apogeemq.console.deadletter;
+
+import io.apogeemq.admin.message.ReadMessage;
+import io.apogeemq.admin.output.TimeText;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.LocatedMessage;
+import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.console.frame.Call;
+import io.apogeemq.console.frame.Csv;
+import io.apogeemq.console.frame.Download;
+import io.apogeemq.console.frame.Site;
+import io.apogeemq.console.message.BodyView;
+import io.apogeemq.http.Response;
+import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Dead letters as files, each broker's oldest first. They are written while they are read, so their
+ * number does not matter; those that arrive meanwhile are left out.
+ */
+final class Exports {
+    private static final String JSON_LINES = "application/x-ndjson";
+
+    private final AdminClient admin;
+
+    Exports(Site site, AdminClient admin) {
+        this.admin = admin;
+        site.stream(
+                "/dlq/{group}/export.jsonl",
+                Selection.class,
+                JSON_LINES,
+                "Export dead letters, a line for each, with the members that mqadmin prints",
+                this::jsonLines);
+        site.stream(
+                "/dlq/{group}/export.csv",
+                Selection.class,
+                "text/csv",
+                "Export dead letters for a spreadsheet",
+                this::csv);
+    }
+
+    private Response jsonLines(Call call, Selection selection) {
+        DeadLetterFilter filter = filter(call, selection);
+        return Download.of(
+                "dead-letters-" + selection.group() + ".jsonl",
+                JSON_LINES,
+                out -> admin.deadLetters().forEach(selection.group(), filter, it -> line(out, it)));
+    }
+
+    private static void line(OutputStream out, LocatedMessage letter) {
+        try {
+            out.write(new ReadMessage(letter.brokerName(), letter.message()).toJson());
+            out.write('\n');
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Response csv(Call call, Selection selection) {
+        DeadLetterFilter filter = filter(call, selection);
+        return Download.csv(
+                "dead-letters-" + selection.group() + ".csv",
+                csv -> {
+                    csv.row(
+                            "msgId",
+                            "offsetMsgId",
+                            "storeTime",
+                            "originTopic",
+                            "reconsumeTimes",
+                            "brokerName",
+                            "tag",
+                            "keys",
+                            "body",
+                            "bodyBase64");
+                    admin.deadLetters().forEach(selection.group(), filter, it -> row(csv, it));
+                });
+    }
+
+    private static void row(Csv csv, LocatedMessage letter) {
+        MessageExt message = letter.message();
+        BodyView body = BodyView.of(message);
+        Optional<String> text = body.text();
+        csv.row(
+                message.msgId(),
+                message.offsetMsgId(),
+                TimeText.iso(message.storeTimestamp()),
+                DeadLetterFilter.originTopic(message.properties()),
+                message.reconsumeTimes(),
+                letter.brokerName(),
+                message.tags().orElse(""),
+                message.property(PropertyKeys.KEYS).orElse(""),
+                text.orElse(""),
+                text.isPresent() ? "" : Base64.getEncoder().encodeToString(body.bytes()));
+    }
+
+    private static DeadLetterFilter filter(Call call, Selection selection) {
+        call.policy().requireContent();
+        return selection.filter(call, Set.of());
+    }
+}

@@ -1,0 +1,173 @@
+package io.apogeemq.console.deadletter;
+
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.console.api.Default;
+import io.apogeemq.console.api.Doc;
+import io.apogeemq.console.api.Range;
+import io.apogeemq.console.fanout.Answers;
+import io.apogeemq.console.frame.Call;
+import io.apogeemq.console.frame.Link;
+import io.apogeemq.console.frame.Site;
+import io.apogeemq.console.message.MessageFinder;
+import io.apogeemq.console.message.MessageRow;
+import io.apogeemq.http.HttpError;
+import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
+import io.apogeemq.remoting.protocol.redrive.RedriveStatus;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Starts, lists and stops the redrives of a group. */
+public final class RedrivePages {
+    private static final int MAX_IDS = 200;
+    private static final int SHOWN = 4;
+
+    /** Who gets the messages. */
+    public enum Target {
+        /** Only the group that gave them up, through its retry topic. */
+        GROUP,
+        /** All groups of the topic that each came from. */
+        ORIGIN,
+        TOPIC
+    }
+
+    /** Which dead letters go where. */
+    public record Order(
+            Selection selection,
+            @Doc("Any id of a message, at most 200; its latest dead letter is sent")
+                    List<String> id,
+            @Doc("Needed to send all dead letters of the group") boolean all,
+            @Doc("The group alone, the topics that they came from, or 'topic'") Target target,
+            String topic,
+            @Doc("Messages a second on each broker") @Default("1000") @Range(min = 1, max = 100_000)
+                    int rate,
+            @Doc("Only count them") boolean dryRun) {}
+
+    /** Names a group. */
+    public record Name(String group) {}
+
+    /** Redrives, the latest first. */
+    public record Redrives(
+            List<Redrive> redrives,
+            @Doc("Of brokers that refused or did not respond") List<String> problems) {
+
+        private static Redrives of(Answers<List<Redrive>> answers) {
+            return new Redrives(
+                    answers.values().stream()
+                            .flatMap(List::stream)
+                            .sorted(Comparator.comparingLong(Redrive::beganMillis).reversed())
+                            .toList(),
+                    answers.problems());
+        }
+
+        /** Those that run, and the latest few. */
+        public List<Redrive> shown() {
+            List<Redrive> latest = redrives.subList(0, Math.min(SHOWN, redrives.size()));
+            return redrives.stream()
+                    .filter(it -> it.state() == Redrive.State.RUNNING || latest.contains(it))
+                    .toList();
+        }
+
+        public boolean isRunning() {
+            return redrives.stream().anyMatch(it -> it.state() == Redrive.State.RUNNING);
+        }
+    }
+
+    private final AdminClient admin;
+    private final Letters letters;
+
+    public RedrivePages(Site site, AdminClient admin, MessageFinder finder) {
+        this.admin = admin;
+        this.letters = new Letters(finder);
+        site.view("/dlq/{group}/redrives", Name.class, Redrives.class, (call, in) -> of(in.group()))
+                .api("Show the progress of the latest redrives of a group");
+        site.action("/dlq/{group}/redrives", Order.class, Redrives.class, this::start)
+                .form((in, out) -> back(in.selection().group(), out, "dlq.started"))
+                .api("Start to send dead letters again");
+        site.action("/dlq/{group}/redrives/stop", Name.class, Redrives.class, this::stop)
+                .form((in, out) -> back(in.group(), out, "dlq.stopped"))
+                .api("Stop the running redrive of a group");
+    }
+
+    private static Link back(String group, Redrives result, String done) {
+        return Link.to("dlq", group).done(result.problems().isEmpty() ? done : "dlq.partly");
+    }
+
+    /** The latest redrives of a group. */
+    Redrives of(String group) {
+        return ask(
+                brokers(group), address -> admin.deadLetters().redrives(address, group).redrives());
+    }
+
+    private Redrives stop(Call call, Name name) {
+        return ask(
+                brokers(name.group()),
+                address -> admin.deadLetters().stopRedrive(address, name.group()).redrives());
+    }
+
+    private Redrives start(Call call, Order order) {
+        Selection selection = order.selection();
+        if (order.id().isEmpty() && selection.isAll() && !order.all()) {
+            throw new HttpError(400, call.ui().t("dlq.nothingSelected"));
+        }
+        if (order.id().size() > MAX_IDS) {
+            throw new HttpError(400, call.ui().t("dlq.tooManyIds", MAX_IDS));
+        }
+        String target = target(call, order);
+        List<BrokerNode> brokers = new ArrayList<>(brokers(selection.group()));
+        List<MessageRow> named =
+                order.id().stream().map(id -> letters.latest(call, selection, id.strip())).toList();
+        if (!named.isEmpty()) {
+            brokers.removeIf(
+                    broker ->
+                            named.stream()
+                                    .noneMatch(it -> it.brokerName().equals(broker.brokerName())));
+        }
+        Set<String> offsetIds =
+                named.stream().map(MessageRow::offsetMsgId).collect(Collectors.toSet());
+        var redrive =
+                new RedriveOrder(
+                        selection.group(),
+                        selection.filter(call, offsetIds),
+                        target,
+                        order.rate(),
+                        order.dryRun());
+        return ask(brokers, address -> List.of(admin.deadLetters().redrive(address, redrive)));
+    }
+
+    private static String target(Call call, Order order) {
+        if (order.topic().isBlank() == (order.target() == Target.TOPIC)) {
+            throw new HttpError(400, call.ui().t("dlq.targetTopic"));
+        }
+        return switch (order.target()) {
+            case GROUP -> GroupName.retryTopic(order.selection().group());
+            case ORIGIN -> "";
+            case TOPIC -> order.topic().strip();
+        };
+    }
+
+    private List<BrokerNode> brokers(String group) {
+        List<String> addresses =
+                admin.topics().addresses(admin.deadLetters().topic(group), Optional.empty());
+        return Answers.onePerName(admin).stream()
+                .filter(broker -> addresses.contains(broker.address()))
+                .toList();
+    }
+
+    private static Redrives ask(
+            List<BrokerNode> brokers, Function<String, List<RedriveStatus>> request) {
+        return Redrives.of(
+                Answers.of(
+                        brokers,
+                        broker ->
+                                request.apply(broker.address()).stream()
+                                        .map(status -> Redrive.of(broker.brokerName(), status))
+                                        .toList()));
+    }
+}

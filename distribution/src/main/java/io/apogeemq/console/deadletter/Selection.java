@@ -1,0 +1,49 @@
+package io.apogeemq.console.deadletter;
+
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.console.api.Doc;
+import io.apogeemq.console.frame.Call;
+import io.apogeemq.console.frame.Link;
+import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
+import java.util.Set;
+
+/** Conditions on the dead letters of a group. Search, export and redrive read them alike. */
+public record Selection(
+        String group,
+        String key,
+        @Doc("The topic that the group consumed it from") String originTopic,
+        @Doc("Dead since this time or later: -15m, 2026-11-22 08:00, ISO 8601 or milliseconds")
+                String from,
+        @Doc("Dead since this time or earlier") String to) {
+
+    public boolean isAll() {
+        return (key + originTopic + from + to).isBlank();
+    }
+
+    /** The download of the selected dead letters. */
+    public String exportUrl(String format) {
+        return Link.to("dlq", group, "export." + format)
+                .with("key", key)
+                .with("originTopic", originTopic)
+                .with("from", from)
+                .with("to", to)
+                .api();
+    }
+
+    String topic() {
+        return GroupName.deadLetterTopic(group);
+    }
+
+    /** @param offsetIds none: any */
+    DeadLetterFilter filter(Call call, Set<String> offsetIds) {
+        if (!key.isBlank()) {
+            call.policy().requireContent();
+        }
+        return new DeadLetterFilter(
+                offsetIds,
+                key.strip(),
+                originTopic.strip(),
+                from.isBlank() ? 0 : call.ui().parseTime(from),
+                to.isBlank() ? Long.MAX_VALUE : call.ui().parseTime(to));
+    }
+}

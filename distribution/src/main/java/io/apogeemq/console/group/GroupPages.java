@@ -1,0 +1,242 @@
+package io.apogeemq.console.group;
+
+import io.apogeemq.admin.explain.ConsumerExplainer;
+import io.apogeemq.admin.finding.Diagnosis;
+import io.apogeemq.admin.output.VersionText;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.group.ConsumeType;
+import io.apogeemq.common.group.MessageModel;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.console.api.Doc;
+import io.apogeemq.console.fanout.Answers;
+import io.apogeemq.console.frame.Cached;
+import io.apogeemq.console.frame.Call;
+import io.apogeemq.console.frame.Page;
+import io.apogeemq.console.frame.Paging;
+import io.apogeemq.console.frame.Site;
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.protocol.group.ConsumerConnection;
+import io.apogeemq.remoting.protocol.lag.GroupSummary;
+import io.apogeemq.remoting.protocol.lag.Lag;
+import io.apogeemq.remoting.protocol.lag.QueueLag;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/** One group: its lag, the explanation of that, its members and its settings. */
+public final class GroupPages {
+    private static final Map<String, Comparator<Queue>> COLUMNS =
+            Map.of(
+                    "queue",
+                            Comparator.comparing((Queue it) -> TopicName.isRetry(it.topic()))
+                                    .thenComparing(Queue::topic),
+                    "lag", Comparator.comparingLong(Queue::lag),
+                    "age", Comparator.comparingLong(it -> it.oldestAgeMillis().orElse(-1)));
+
+    /** Names a group. */
+    public record Name(String group) {}
+
+    /** A group, and a part of its queues. */
+    public record Query(String group, Paging paging) {}
+
+    /** Where a group stands in a queue. */
+    public record Queue(
+            String topic,
+            String brokerName,
+            int queueId,
+            long brokerOffset,
+            long consumerOffset,
+            long lag,
+            @Doc("The part of the lag that members have pulled") long inFlight,
+            OptionalLong oldestAgeMillis,
+            boolean paused) {
+
+        private static Queue of(TopicLag topic, QueueLag queue) {
+            return new Queue(
+                    topic.topic(),
+                    topic.brokerName(),
+                    queue.queueId(),
+                    queue.progress().brokerOffset(),
+                    queue.progress().consumerOffset(),
+                    queue.lag().behind(),
+                    queue.lag().inFlight(),
+                    queue.lag().oldestAgeMillis(),
+                    topic.isPaused());
+        }
+    }
+
+    /** A group with its queues. */
+    public record Progress(
+            GroupRow group,
+            @Doc("Until no lag is left, at the recent pace; absent if unknown or never")
+                    OptionalLong catchUpMillis,
+            @Doc("Whether the lag does not shrink") boolean fallingBehind,
+            Page<Queue> queues,
+            List<String> problems) {}
+
+    /** A connected client. */
+    public record Member(String clientId, String address, String language, String version) {}
+
+    /** What the members want of a topic. */
+    public record Subscription(String topic, @Doc("TAG or SQL92") String type, String expression) {}
+
+    /** The members; without any, the rest is unknown. */
+    public record Members(
+            List<Member> members,
+            List<Subscription> subscriptions,
+            Optional<ConsumeType> consumeType,
+            Optional<MessageModel> messageModel,
+            List<String> problems) {}
+
+    /** The settings of a group on one broker, named as mqadmin updateSubGroup has them. */
+    public record BrokerSettings(String brokerName, Map<String, String> settings) {}
+
+    /** The settings on each broker that knows the group. */
+    public record Settings(List<BrokerSettings> brokers, List<String> problems) {}
+
+    private final AdminClient admin;
+    private final Cached<GroupDirectory> directory;
+
+    public GroupPages(Site site, AdminClient admin, Cached<GroupDirectory> directory) {
+        this.admin = admin;
+        this.directory = directory;
+        site.view("/groups/{group}", Query.class, Progress.class, this::progress)
+                .page("group/lag.jte")
+                .api("Show the lag of a group; sort its queues by queue, lag or age");
+        site.view("/groups/{group}/explanation", Name.class, Diagnosis.class, this::explain)
+                .page("group/explanation.jte");
+        site.view(
+                        "/groups/{group}/explanation",
+                        Name.class,
+                        JsonBody.class,
+                        (call, name) -> explain(call, name).json(call.ui().locale()))
+                .api("Explain why a group does not progress, like mqadmin explainConsumer");
+        site.view("/groups/{group}/members", Name.class, Members.class, this::members)
+                .page("group/members.jte")
+                .api("List the members of a group and their subscriptions");
+        site.view("/groups/{group}/settings", Name.class, Settings.class, this::settings)
+                .page("group/settings.jte")
+                .api("Show the settings of a group");
+    }
+
+    private Progress progress(Call call, Query query) {
+        String group = query.group();
+        GroupSummary listed = directory.get().require(group);
+        Answers<List<TopicLag>> answers =
+                Answers.of(
+                        Answers.onePerName(admin),
+                        broker -> admin.backlog().onBroker(broker.address(), group, ""));
+        List<TopicLag> topics = answers.values().stream().flatMap(List::stream).toList();
+        Lag lag = Lag.sum(topics.stream().map(TopicLag::lag));
+        var current =
+                new GroupSummary(
+                        group,
+                        listed.topics(),
+                        lag,
+                        listed.members().isPresent()
+                                ? listed.members()
+                                : OptionalLong.of(members(call, new Name(group)).members().size()),
+                        listed.consumeTps(),
+                        listed.isPaused(),
+                        listed.isBroadcasting(),
+                        listed.deadLetters());
+        List<Queue> queues =
+                topics.stream()
+                        .flatMap(topic -> topic.queues().stream().map(it -> Queue.of(topic, it)))
+                        .toList();
+        boolean isFallingBehind = lag.catchUpMillis().orElse(0) == Lag.NEVER;
+        return new Progress(
+                GroupRow.of(current),
+                isFallingBehind ? OptionalLong.empty() : lag.catchUpMillis(),
+                isFallingBehind,
+                query.paging().of(queues, COLUMNS, "queue"),
+                answers.problems());
+    }
+
+    private Diagnosis explain(Call call, Name name) {
+        directory.get().require(name.group());
+        return new ConsumerExplainer(admin).explain(name.group());
+    }
+
+    private Members members(Call call, Name name) {
+        directory.get().require(name.group());
+        Answers<Optional<ConsumerConnection>> answers =
+                Answers.of(
+                        Answers.onePerName(admin),
+                        broker -> admin.groups().members(broker.address(), name.group()));
+        Optional<ConsumerConnection> fullest =
+                answers.values().stream()
+                        .flatMap(Optional::stream)
+                        .max(Comparator.comparingInt(it -> it.connectionSet().size()));
+        return new Members(
+                fullest.stream()
+                        .flatMap(it -> it.connectionSet().stream())
+                        .map(
+                                it ->
+                                        new Member(
+                                                it.clientId(),
+                                                it.clientAddr(),
+                                                it.language(),
+                                                VersionText.of(it.version())))
+                        .sorted(Comparator.comparing(Member::clientId))
+                        .toList(),
+                fullest.stream()
+                        .flatMap(it -> it.subscriptionTable().values().stream())
+                        .filter(it -> !TopicName.isRetry(it.topic()))
+                        .map(
+                                it ->
+                                        new Subscription(
+                                                it.topic(), it.expressionType(), it.subString()))
+                        .sorted(Comparator.comparing(Subscription::topic))
+                        .toList(),
+                fullest.map(ConsumerConnection::consumeType),
+                fullest.map(ConsumerConnection::messageModel),
+                answers.problems());
+    }
+
+    private Settings settings(Call call, Name name) {
+        directory.get().require(name.group());
+        // From the whole table: RocketMQ's brokers create a group when they are asked for one.
+        Answers<Optional<BrokerSettings>> answers =
+                Answers.of(
+                        Answers.onePerName(admin),
+                        broker ->
+                                Optional.ofNullable(
+                                                admin.cluster()
+                                                        .contents(broker.address())
+                                                        .groups()
+                                                        .get(name.group()))
+                                        .map(
+                                                it ->
+                                                        new BrokerSettings(
+                                                                broker.brokerName(), texts(it))));
+        return new Settings(
+                answers.values().stream().flatMap(Optional::stream).toList(), answers.problems());
+    }
+
+    private static Map<String, String> texts(SubscriptionGroupConfig config) {
+        Map<String, String> texts = new LinkedHashMap<>();
+        texts.put("consumeEnable", String.valueOf(config.consumeEnable()));
+        texts.put("consumeFromMinEnable", String.valueOf(config.consumeFromMinEnable()));
+        texts.put("consumeBroadcastEnable", String.valueOf(config.consumeBroadcastEnable()));
+        texts.put("consumeMessageOrderly", String.valueOf(config.consumeMessageOrderly()));
+        texts.put("retryQueueNums", String.valueOf(config.retryQueueNums()));
+        texts.put("retryMaxTimes", String.valueOf(config.retryMaxTimes()));
+        texts.put("groupRetryPolicy", config.groupRetryPolicy().toString());
+        texts.put("brokerId", String.valueOf(config.brokerId()));
+        texts.put(
+                "whichBrokerWhenConsumeSlowly",
+                String.valueOf(config.whichBrokerWhenConsumeSlowly()));
+        texts.put(
+                "notifyConsumerIdsChanged",
+                String.valueOf(config.notifyConsumerIdsChangedEnable()));
+        new TreeMap<>(config.attributes()).forEach(texts::putIfAbsent);
+        return texts;
+    }
+}

@@ -1,0 +1,53 @@
+package io.apogeemq.console.message;
+
+import io.apogeemq.client.admin.LocatedMessage;
+import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.console.api.Doc;
+import io.apogeemq.console.api.PageOnly;
+import io.apogeemq.console.frame.Link;
+import java.util.Optional;
+
+/**
+ * A message in a list. It does not hold the body, so a list of large messages stays small. Keys and
+ * preview are absent where the console shows no content.
+ */
+public record MessageRow(
+        String topic,
+        @Doc("Assigned by the producer; retries and dead letters keep it") String msgId,
+        @Doc("Names this stored copy") String offsetMsgId,
+        String brokerName,
+        int queueId,
+        long queueOffset,
+        long storeTimestamp,
+        String tag,
+        @Doc("Separated by blanks") Optional<String> keys,
+        int reconsumeTimes,
+        @Doc("As stored") int bodyBytes,
+        @Doc("The beginning of the body") Optional<String> preview,
+        @PageOnly MessageProperties properties) {
+
+    public static MessageRow of(LocatedMessage located, boolean withContent) {
+        MessageExt message = located.message();
+        return new MessageRow(
+                message.topic(),
+                message.msgId(),
+                message.offsetMsgId(),
+                located.brokerName(),
+                message.queueId(),
+                message.queueOffset(),
+                message.storeTimestamp(),
+                message.tags().orElse(""),
+                message.property(PropertyKeys.KEYS).filter(keys -> withContent),
+                message.reconsumeTimes(),
+                message.body().length,
+                withContent ? Optional.of(BodyView.preview(message)) : Optional.empty(),
+                message.properties());
+    }
+
+    /** The page of this copy. */
+    public String url() {
+        return Link.to("messages", offsetMsgId).url();
+    }
+}

@@ -1,0 +1,67 @@
+package io.apogeemq.console.message;
+
+import io.apogeemq.client.admin.LocatedMessage;
+import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.console.frame.Call;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * What one page of a search asks for.
+ *
+ * @param toMillis latest store time, inclusive
+ * @param before where the previous page ended
+ * @param withContent whether the console shows keys and bodies
+ */
+public record Search(
+        String topic,
+        Predicate<MessageExt> filter,
+        long fromMillis,
+        long toMillis,
+        Optional<Position> before,
+        int maxMessages,
+        boolean withContent) {
+
+    /** From the texts of a request, of which any may be empty. */
+    public static Search of(
+            Call call,
+            String topic,
+            Predicate<MessageExt> filter,
+            String from,
+            String to,
+            String before,
+            int maxMessages) {
+        return new Search(
+                topic,
+                filter,
+                from.isBlank() ? 0 : call.ui().parseTime(from),
+                to.isBlank() ? Long.MAX_VALUE : call.ui().parseTime(to),
+                before.isEmpty() ? Optional.empty() : Optional.of(Position.parse(before)),
+                maxMessages,
+                call.policy().showsContent());
+    }
+
+    /** With one more condition. */
+    public Search and(Predicate<MessageExt> more) {
+        return new Search(
+                topic, filter.and(more), fromMillis, toMillis, before, maxMessages, withContent);
+    }
+
+    /** No message of this page was stored later. */
+    long latestMillis() {
+        return Math.min(toMillis, before.map(Position::storeMillis).orElse(Long.MAX_VALUE));
+    }
+
+    boolean covers(Position position) {
+        return position.storeMillis() >= fromMillis
+                && position.storeMillis() <= toMillis
+                && before.map(end -> position.compareTo(end) < 0).orElse(true);
+    }
+
+    /** The row of a message, if it is wanted. */
+    Optional<MessageRow> row(LocatedMessage located) {
+        return covers(Position.of(located)) && filter.test(located.message())
+                ? Optional.of(MessageRow.of(located, withContent))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,111 @@
+package io.apogeemq.console.message;
+
+import io.apogeemq.console.api.Default;
+import io.apogeemq.console.api.Doc;
+import io.apogeemq.console.api.Range;
+import io.apogeemq.console.frame.Call;
+import io.apogeemq.console.frame.Policy;
+import io.apogeemq.console.frame.Site;
+import io.apogeemq.http.HttpError;
+import java.util.List;
+import java.util.Optional;
+
+/** The messages of a topic, and the copies of one message in all topics. */
+public final class SearchPages {
+    /** The conditions of a search, which must all hold. */
+    public record Query(
+            String topic,
+            @Doc("Producer-assigned id or offset id") String id,
+            String key,
+            @Doc("A tag, or several: A || B") String tag,
+            @Doc("An SQL92 condition on properties") String sql,
+            @Doc("Earliest store time: -15m, 2026-11-22 08:00, ISO 8601 or milliseconds")
+                    String from,
+            @Doc("Latest store time") String to,
+            @Doc("'next' of the previous page") String before,
+            @Default("50") @Range(min = 1, max = 200) int limit) {
+        public boolean isFiltered() {
+            return !(id + key + tag + sql + from + to).isBlank();
+        }
+    }
+
+    /** @param mistake in the query, shown beside the form */
+    public record Listing(Found found, String mistake) {}
+
+    /** An id to find. */
+    public record IdQuery(
+            @Doc("Producer-assigned id or offset id") String id,
+            @Doc("Search only this topic") String topic,
+            @Doc("'next' of the previous answer") String fromTopic) {}
+
+    /** Stored copies of a message, newest first. */
+    public record Matches(
+            List<MessageRow> messages,
+            @Doc("Pass it as 'fromTopic' to search the remaining topics") Optional<String> next,
+            List<String> problems) {
+        static final Matches NONE = new Matches(List.of(), Optional.empty(), List.of());
+
+        /** The rows of these copies. */
+        public static Matches of(MessageFinder.Copies copies, Policy policy) {
+            return new Matches(
+                    copies.messages().stream()
+                            .map(it -> MessageRow.of(it, policy.showsContent()))
+                            .toList(),
+                    copies.nextTopic(),
+                    copies.problems());
+        }
+    }
+
+    private final MessageFinder finder;
+
+    public SearchPages(Site site, MessageFinder finder) {
+        this.finder = finder;
+        site.view("/topics/{topic}/messages", Query.class, Listing.class, this::listing)
+                .page("message/search.jte");
+        site.view("/topics/{topic}/messages", Query.class, Found.class, this::search)
+                .api("Search the messages of a topic, newest first");
+        site.view("/messages", IdQuery.class, Matches.class, this::matches)
+                .page("message/find.jte")
+                .api("Find the copies of a message by its id");
+    }
+
+    private Listing listing(Call call, Query query) {
+        try {
+            return new Listing(search(call, query), "");
+        } catch (HttpError e) {
+            if (e.status() != 400) {
+                throw e;
+            }
+            return new Listing(Found.NOTHING, e.getMessage());
+        }
+    }
+
+    private Found search(Call call, Query query) {
+        String key = query.key().strip();
+        var search =
+                Search.of(
+                        call,
+                        query.topic(),
+                        MessageFilter.allowed(call.policy(), key, query.tag(), query.sql()),
+                        query.from(),
+                        query.to(),
+                        query.before(),
+                        query.limit());
+        if (!query.id().isBlank()) {
+            return finder.byId(search, query.id().strip());
+        }
+        return key.isEmpty() ? finder.scan(search) : finder.byKey(search, key);
+    }
+
+    private Matches matches(Call call, IdQuery query) {
+        if (query.id().isBlank()) {
+            return Matches.NONE;
+        }
+        List<String> topics =
+                query.topic().isBlank() ? finder.allTopics() : List.of(query.topic().strip());
+        int first = Math.max(0, topics.indexOf(query.fromTopic()));
+        return Matches.of(
+                finder.copies(query.id().strip(), topics.subList(first, topics.size())),
+                call.policy());
+    }
+}

@@ -1,0 +1,69 @@
+@import io.apogeemq.console.frame.Link
+@import io.apogeemq.console.frame.Ui
+@import io.apogeemq.console.group.GroupPages
+@import io.apogeemq.console.group.GroupRow
+@param Ui ui
+@param GroupPages.Progress view
+!{GroupRow row = view.group();}
+!{Link home = Link.group(row.group());}
+!{var page = view.queues();}
+!{long largest = Math.max(1, page.items().stream().mapToLong(GroupPages.Queue::lag).max().orElse(0));}
+@template.group.frame(ui = ui, group = row.group(), tab = "lag", badges = @`
+  <span id="state" data-live="3">@template.group.state(ui = ui, row = row)</span>
+`, content = @`
+  <div id="figures" data-live="3">
+    @template.ui.problems(ui = ui, problems = view.problems())
+    <div class="stats">
+      @template.ui.stat(label = ui.t("group.lag"), value = ui.number(row.lag()), note = row.lag() == 0 ? "" : view.fallingBehind() ? ui.t("group.notCatchingUp") : view.catchUpMillis().isPresent() ? ui.t("group.catchUp", ui.duration(view.catchUpMillis())) : "", tone = view.fallingBehind() ? "warn" : "")
+      @template.ui.stat(label = ui.t("group.age"), value = row.lag() > 0 ? ui.duration(row.oldestAgeMillis()) : Ui.UNKNOWN)
+      @template.ui.stat(label = ui.t("group.rate"), value = row.waitingRetries().isPresent() ? ui.rate(row.consumeTps()) : Ui.UNKNOWN, note = ui.t("group.rate.window"))
+      @template.ui.stat(label = ui.t("group.members"), value = ui.number(row.members()), href = home.slash("members").url())
+      @template.ui.stat(label = ui.t("group.retries"), value = ui.number(row.waitingRetries()))
+      @template.ui.stat(label = ui.t("nav.dlq"), value = ui.number(row.deadLetters()), href = Link.to("dlq", row.group()).url(), tone = row.deadLetters() > 0 ? "bad" : "")
+    </div>
+  </div>
+  <section class="card">
+    <div class="card-head">
+      <h2>${ui.t("group.explanation")}</h2>
+      <button class="button small" type="button" hx-get="${home.slash("explanation").url()}" hx-trigger="load, click" hx-target="#explanation" hx-disabled-elt="this">${ui.t("group.explanation.again")}</button>
+    </div>
+    <div id="explanation" aria-live="polite"><p class="unchecked">${ui.t("group.explanation.running")}</p></div>
+  </section>
+  <section class="card" id="queues" data-live="3">
+    @if(page.total() == 0)
+      @template.ui.empty(title = ui.t("group.noOffsets"))
+    @else
+      @if(row.state() == GroupRow.State.BROADCASTING)
+        <p class="muted">${ui.t("group.broadcasting")}</p>
+      @endif
+      <div class="table-wrap"><table aria-label="${ui.t("topic.tab.queues")}">
+        <thead><tr>
+          @template.ui.sortable(ui = ui, page = page, column = "queue", text = ui.t("message.topic"))
+          <th scope="col">${ui.t("message.queue")}</th>
+          <th scope="col" class="num">${ui.t("group.brokerOffset")}</th>
+          <th scope="col" class="num">${ui.t("group.consumerOffset")}</th>
+          <th scope="col" class="num">${ui.t("group.inFlight")}</th>
+          @template.ui.sortable(ui = ui, page = page, column = "lag", text = ui.t("group.lag"), numeric = true)
+          @template.ui.sortable(ui = ui, page = page, column = "age", text = ui.t("group.age"), numeric = true)
+        </tr></thead>
+        <tbody>
+          @for(GroupPages.Queue queue : page.items())
+            <tr>
+              <th scope="row">
+                <a href="${Link.topic(queue.topic()).url()}">${queue.topic()}</a>
+                @if(queue.paused())@template.ui.badge(tone = "warn", text = ui.t("group.state.PAUSED"))@endif
+              </th>
+              <td class="muted">${queue.brokerName()} / ${queue.queueId()}</td>
+              <td class="num">${ui.number(queue.brokerOffset())}</td>
+              <td class="num">${ui.number(queue.consumerOffset())}</td>
+              <td class="num">${ui.number(queue.inFlight())}</td>
+              <td class="num"><span class="gauge">${ui.number(queue.lag())}<progress value="${queue.lag()}" max="${largest}" aria-hidden="true"></progress></span></td>
+              <td class="num">${queue.lag() > 0 ? ui.duration(queue.oldestAgeMillis()) : ""}</td>
+            </tr>
+          @endfor
+        </tbody>
+      </table></div>
+      @template.ui.pager(ui = ui, page = page)
+    @endif
+  </section>
+`)

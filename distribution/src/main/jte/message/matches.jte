@@ -1,0 +1,44 @@
+@import io.apogeemq.console.frame.Ui
+@import io.apogeemq.console.message.MessageRow
+@import io.apogeemq.console.message.SearchPages
+@param Ui ui
+@param SearchPages.Matches matches
+@param String none
+<%-- The copies of one message. --%>
+@template.ui.problems(ui = ui, problems = matches.problems())
+<section class="card" id="matches">
+  @if(matches.messages().isEmpty())
+    @template.ui.empty(title = matches.next().isPresent() ? ui.t("message.notYetFound") : none)
+  @else
+    <div class="table-wrap"><table class="lines" aria-label="${ui.t("message.copies")}">
+      <thead><tr>
+        <th scope="col" class="col-time">${ui.t("message.stored")}</th>
+        <th scope="col" class="col-id">${ui.t("message.where")}</th>
+        @if(ui.policy().showsContent())
+          <th scope="col" class="col-keys">${ui.t("message.keys")}</th>
+          <th scope="col">${ui.t("message.body")}</th>
+        @endif
+        <th scope="col" class="col-size"><span class="visually-hidden">${ui.t("message.open")}</span></th>
+      </tr></thead>
+      <tbody>
+        @for(MessageRow row : matches.messages())
+          <tr>
+            <th scope="row"><a href="${row.url()}">${ui.exactTime(row.storeTimestamp())}</a></th>
+            <td>@template.message.place(ui = ui, topic = row.topic())</td>
+            @if(ui.policy().showsContent())
+              <td class="mono">${row.keys().orElse("")}</td>
+              <td class="mono muted">${row.preview().orElse("")}</td>
+            @endif
+            <td class="num"><a class="button small" href="${row.url()}">${ui.t("message.open")}</a></td>
+          </tr>
+        @endfor
+      </tbody>
+    </table></div>
+  @endif
+  @if(matches.next().isPresent())
+    <nav class="pager" aria-label="${ui.t("pager")}">
+      <span>${ui.t("message.moreTopics")}</span>
+      <a class="button small" rel="next" href="${ui.here().with("fromTopic", matches.next().get()).url()}">${ui.t("message.goOn")}</a>
+    </nav>
+  @endif
+</section>

@@ -1,0 +1,148 @@
+package io.apogeemq.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.client.consumer.ConsumeResult;
+import io.apogeemq.client.consumer.MessageListener;
+import io.apogeemq.client.consumer.PushConsumer;
+import io.apogeemq.e2e.Deadline;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+/** What operators do with messages and groups, in a real browser. */
+class MessagingJourneysTest {
+    private static Browser browser;
+    private static ConsoleCluster cluster;
+    private static Traffic traffic;
+
+    @BeforeAll
+    static void start(@TempDir Path home) {
+        browser = new Browser();
+        cluster = new ConsoleCluster(home);
+        traffic = new Traffic(cluster);
+    }
+
+    @AfterEach
+    void noScriptHasFailed() {
+        browser.assertNoErrors();
+    }
+
+    @AfterAll
+    static void stop() {
+        if (browser != null) { // null on a machine without one
+            browser.close();
+            traffic.close();
+            cluster.close();
+        }
+    }
+
+    @Test
+    void createsATopicSendsFindsAndTails() {
+        open("/topics");
+        browser.click("[data-open=create]");
+        browser.type("#create [name=topic]", "orders", Keys.ENTER);
+        browser.click(".page-head a[href$='/send']");
+        browser.type("[name=body]", "{\"note\":\"<b>fragile</b>\"}");
+        browser.type("[name=keys]", "order-1", Keys.ENTER);
+        browser.awaitText("#body pre", "\"note\": \"<b>fragile</b>\"");
+        String id = browser.texts("h1").get(0);
+        traffic.send("orders", "order-2");
+
+        open("/topics/orders/messages");
+        browser.type("[name=key]", "order-1", Keys.ENTER);
+        browser.await("#messages tbody tr", rows -> rows.size() == 1);
+        assertTrue(browser.driver().getCurrentUrl().endsWith("/messages?key=order-1"));
+        browser.press("j", Keys.ENTER);
+        browser.awaitText("h1", id);
+
+        open("/topics/orders/tail");
+        browser.awaitText("#tail [role=status]", "Live");
+        traffic.send("orders", "order-3");
+        browser.awaitText("#tail tbody tr", "order-3");
+        browser.click("#tail-pause");
+        traffic.send("orders", "order-4");
+        browser.awaitText("#tail-received", "2");
+        assertEquals(1, browser.texts("#tail tbody tr").size());
+        browser.click("#tail-pause");
+        browser.awaitText("#tail tbody tr:first-child", "order-4");
+    }
+
+    @Test
+    void findsADeadLetterByItsIdAndHasItConsumed() {
+        cluster.createTopic("invoices", 1);
+        var isFixed = new AtomicBoolean();
+        List<String> consumed = new CopyOnWriteArrayList<>();
+        MessageListener listener =
+                message -> {
+                    if (!isFixed.get()) {
+                        return ConsumeResult.RETRY_LATER;
+                    }
+                    consumed.add(message.keys().get(0));
+                    return ConsumeResult.SUCCESS;
+                };
+        String id = traffic.send("invoices", "first").messageId();
+        traffic.send("invoices", "second");
+        traffic.send("invoices", "third");
+        try (PushConsumer billing =
+                traffic.consumer("billing", "invoices").maxRetries(0).listener(listener).build()) {
+            traffic.awaitDeadLetters(billing.group(), 3);
+            isFixed.set(true);
+
+            open("/dlq");
+            browser.type("main [name=id]", id, Keys.ENTER);
+            browser.click("#matches .button");
+            browser.awaitText("#states", "Dead letter");
+            browser.click("[data-open=redrive]");
+            browser.click("#redrive [type=submit]");
+
+            browser.awaitText("#redrives", "1 sent");
+            Deadline.await(() -> consumed.equals(List.of("first")), consumed::toString);
+
+            open("/dlq/billing?key=third");
+            browser.click("[data-select-all]");
+            browser.click("[data-open=redrive-selected]");
+            browser.click("#redrive-selected [type=submit]");
+
+            Deadline.await(() -> consumed.equals(List.of("first", "third")), consumed::toString);
+        }
+        open("/messages/" + id);
+        browser.awaitText("#states", "Consumed after a redrive");
+    }
+
+    @Test
+    void aResetMatchesItsPreview() {
+        cluster.createTopic("clicks", 2);
+        IntStream.range(0, 6).forEach(i -> traffic.send("clicks", "click"));
+        traffic.consumeAll("analytics", "clicks");
+        Deadline.await(
+                () -> cluster.http().text("/api/v1/groups?q=clicks").contains("analytics"),
+                () -> "no group");
+
+        open("/groups/analytics/reset");
+        browser.click("#reset option[value=earliest]");
+        browser.click("#reset [type=submit]");
+        browser.awaitText("#moves", "would skip 0 messages and get 6 again");
+        List<String> preview = browser.texts("#moves tbody tr");
+        browser.click("#apply");
+
+        browser.awaitText("#moves h2", "The group was moved");
+        assertEquals(preview, browser.texts("#moves tbody tr"));
+        browser.click("#moves .button");
+        browser.await("#figures .stat:first-child .value", List.of("6")::equals);
+        browser.awaitText("#explanation .finding", "analytics");
+    }
+
+    private static void open(String path) {
+        browser.open(cluster.console().url() + path);
+    }
+}

@@ -1,0 +1,170 @@
+package io.apogeemq.console.deadletter;
+
+import static io.apogeemq.console.Traffic.column;
+import static io.apogeemq.console.Traffic.rows;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.client.producer.SendReceipt;
+import io.apogeemq.common.message.Message;
+import io.apogeemq.console.ConsoleCluster;
+import io.apogeemq.console.Http;
+import io.apogeemq.console.Traffic;
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.WireJson;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Dead letters over HTTP, on two brokers. Each test has a topic and a group of one name. */
+class DeadLetterPagesTest {
+    private static ConsoleCluster cluster;
+    private static Traffic traffic;
+    private static Http http;
+
+    @BeforeAll
+    static void start(@TempDir Path home) {
+        cluster = new ConsoleCluster(home);
+        cluster.startBroker("broker-b");
+        traffic = new Traffic(cluster);
+        http = cluster.http();
+    }
+
+    @AfterAll
+    static void stop() {
+        traffic.close();
+        cluster.close();
+    }
+
+    private static List<SendReceipt> giveUp(String name, int messages) {
+        cluster.createTopic(name, 1);
+        List<SendReceipt> sent =
+                IntStream.range(0, messages).mapToObj(i -> traffic.send(name, "key-" + i)).toList();
+        traffic.giveUp(name, name, messages);
+        Deadline.await(
+                () -> rows(http.json("/api/v1/dlq/" + name), "deadLetters").size() == messages,
+                () -> http.text("/api/v1/dlq/" + name));
+        return sent;
+    }
+
+    @Test
+    void findsADeadLetterByEveryIdWithAndWithoutItsGroup() {
+        SendReceipt sent = giveUp("finding", 4).get(2);
+        String letterId =
+                rows(http.json("/api/v1/dlq/finding?key=key-2"), "deadLetters")
+                        .get(0)
+                        .requireObject("message")
+                        .requireString("offsetMsgId");
+
+        for (String id : List.of(sent.messageId(), sent.offsetMessageId(), letterId)) {
+            JsonObject anywhere = http.json("/api/v1/dlq?id=" + id).requireObject("matches");
+            assertEquals(List.of(letterId), column(anywhere, "messages", "offsetMsgId"));
+            assertEquals(
+                    List.of("finding"),
+                    column(
+                            http.json("/api/v1/dlq/finding?id=" + id),
+                            "deadLetters",
+                            "originTopic"));
+        }
+        assertEquals(List.of(), rows(http.json("/api/v1/dlq/finding?id=other"), "deadLetters"));
+        assertEquals(
+                List.of(), rows(http.json("/api/v1/dlq/finding?originTopic=other"), "deadLetters"));
+        Deadline.await(
+                () ->
+                        column(
+                                        http.json("/api/v1/dlq?q=FIND").requireObject("groups"),
+                                        "items",
+                                        "deadLetters")
+                                .equals(List.of("4")),
+                () -> http.text("/api/v1/dlq"));
+    }
+
+    @Test
+    void redrivesOnlyWhatIsNamedAndMarksIt() {
+        SendReceipt sent = giveUp("naming", 4).get(1);
+        String redrives = "/api/v1/dlq/naming/redrives";
+
+        assertEquals(400, http.post(redrives, "").statusCode());
+        assertEquals(400, http.post(redrives, "all=true&topic=naming").statusCode());
+        assertEquals(404, http.post(redrives, "id=" + sent.messageId() + "&id=other").statusCode());
+        assertEquals(List.of(), rows(http.json(redrives), "redrives"));
+        http.json(redrives, "id=" + sent.offsetMessageId());
+
+        awaitStates(redrives, List.of("complete"));
+        assertEquals(List.of("1"), column(http.json(redrives), "redrives", "sent"));
+        assertEquals(
+                List.of(sent.messageId()),
+                rows(http.json("/api/v1/dlq/naming"), "deadLetters").stream()
+                        .filter(it -> it.has("redrivenMillis"))
+                        .map(it -> it.requireObject("message").requireString("msgId"))
+                        .toList());
+        assertEquals(
+                List.of("redriven"),
+                column(http.json("/api/v1/messages/" + sent.offsetMessageId()), "groups", "state"));
+    }
+
+    @Test
+    void showsTheProgressOfARedriveAndStopsIt() {
+        cluster.createTopic("slow", 1);
+        for (int batch = 0; batch < 2; batch++) {
+            traffic.producer()
+                    .send(
+                            Collections.nCopies(200, "x").stream()
+                                    .map(it -> Message.builder("slow").body(it).build())
+                                    .toList());
+        }
+        traffic.giveUp("slow", "slow", 400);
+        String redrives = "/api/v1/dlq/slow/redrives";
+
+        http.json(redrives, "{\"all\":true,\"rate\":1,\"target\":\"origin\"}");
+        awaitStates(redrives, List.of("running", "running"));
+        assertTrue(http.text("/dlq/slow").contains("<progress"));
+        assertEquals(503, http.post(redrives, "all=true").statusCode());
+        http.json(redrives + "/stop", "");
+
+        awaitStates(redrives, List.of("stopped", "stopped"));
+        for (JsonObject redrive : rows(http.json(redrives), "redrives")) {
+            assertEquals(200, redrive.requireLong("sent") + redrive.requireLong("remaining"));
+        }
+    }
+
+    @Test
+    void exportsTextAsText() {
+        cluster.createTopic("export", 1);
+        traffic.producer()
+                .send(
+                        Message.builder("export")
+                                .body("=1+1\n\"two\"")
+                                .keys("@key")
+                                .tags("-tag")
+                                .build());
+        traffic.producer().send(Message.builder("export").body(new byte[] {(byte) 0xFF}).build());
+        traffic.giveUp("export", "export", 2);
+
+        String csv = http.text("/api/v1/dlq/export/export.csv");
+        List<JsonObject> lines =
+                http.text("/api/v1/dlq/export/export.jsonl?key=@key")
+                        .lines()
+                        .map(WireJson::object)
+                        .toList();
+
+        assertTrue(csv.contains("\"'-tag\",\"'@key\",\"'=1+1\n\"\"two\"\"\",\"\""), csv);
+        assertTrue(csv.contains("\"\",\"/w==\""), csv);
+        assertEquals(
+                List.of("=1+1\n\"two\""),
+                lines.stream().map(it -> it.requireString("body")).toList());
+        assertEquals(404, http.get("/api/v1/dlq/nobody/export.csv").statusCode());
+    }
+
+    private static void awaitStates(String url, List<String> states) {
+        Deadline.await(
+                () -> column(http.json(url), "redrives", "state").equals(states),
+                () -> http.text(url));
+    }
+}

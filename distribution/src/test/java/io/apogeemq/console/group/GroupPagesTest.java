@@ -1,0 +1,154 @@
+package io.apogeemq.console.group;
+
+import static io.apogeemq.console.Traffic.column;
+import static io.apogeemq.console.Traffic.rows;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.client.consumer.ConsumeResult;
+import io.apogeemq.client.consumer.PushConsumer;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.console.ConsoleCluster;
+import io.apogeemq.console.Http;
+import io.apogeemq.console.Traffic;
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.protocol.group.SubscriptionGroupList;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Groups over HTTP, on two brokers. */
+class GroupPagesTest {
+    private static ConsoleCluster cluster;
+    private static Traffic traffic;
+    private static Http http;
+
+    @BeforeAll
+    static void start(@TempDir Path home) {
+        cluster = new ConsoleCluster(home);
+        cluster.startBroker("broker-b");
+        traffic = new Traffic(cluster);
+        http = cluster.http();
+    }
+
+    @AfterAll
+    static void stop() {
+        traffic.close();
+        cluster.close();
+    }
+
+    @Test
+    void listsGroupsFilteredSortedAndPaged() {
+        cluster.createTopic("listed", 2);
+        traffic.consumeAll("list-far", "listed");
+        traffic.send("listed", "1");
+        traffic.send("listed", "2");
+        traffic.consumeAll("list-near", "listed");
+        traffic.send("listed", "3");
+        try (PushConsumer online =
+                traffic.consumer("list-on", "listed")
+                        .listener(it -> ConsumeResult.SUCCESS)
+                        .build()) {
+            Deadline.await(
+                    () ->
+                            listed("q=list-", "lag").equals(List.of("3", "1", "0"))
+                                    && listed("q=list-", "members").equals(List.of("0", "0", "1")),
+                    () -> http.text("/api/v1/groups"));
+
+            assertEquals(List.of("list-far", "list-near"), listed("q=LISTED&show=behind", "group"));
+            assertEquals(
+                    List.of("list-near"),
+                    listed("q=listed&sort=-group&pageSize=1&page=2", "group"));
+            JsonObject members = http.json("/api/v1/groups/list-on/members");
+            assertEquals(List.of(online.clientId()), column(members, "members", "clientId"));
+            assertEquals(List.of("listed"), column(members, "subscriptions", "topic"));
+        }
+        assertEquals(
+                3, http.json("/api/v1/groups/list-far").requireObject("group").requireLong("lag"));
+        assertTrue(
+                column(http.json("/api/v1/groups/list-far/explanation"), "findings", "kind")
+                        .stream()
+                        .anyMatch(it -> it.contains("member")));
+        assertEquals(2, rows(http.json("/api/v1/groups/list-far/settings"), "brokers").size());
+    }
+
+    @Test
+    void aResetSkipsNoMessageThatCameAfterItsPreview() {
+        cluster.createTopic("moved", 2);
+        traffic.consumeAll("mover", "moved");
+        IntStream.range(0, 5).forEach(i -> traffic.send("moved", "early"));
+        JsonObject preview = http.json("/api/v1/groups/mover/reset?topic=moved&to=latest");
+        assertEquals(5, preview.requireLong("skipped"));
+        assertEquals(5, lag("mover", "moved"));
+        IntStream.range(0, 3).forEach(i -> traffic.send("moved", "late"));
+
+        JsonObject done =
+                http.json(
+                        "/api/v1/groups/mover/reset",
+                        "topic=moved&plan=" + preview.requireString("plan"));
+
+        assertEquals(column(preview, "queues", "offset"), column(done, "queues", "offset"));
+        assertEquals(5, done.requireLong("skipped"));
+        assertEquals(3, lag("mover", "moved"));
+    }
+
+    @Test
+    void aPlanWithAWrongPartChangesNothing() {
+        cluster.createTopic("kept", 1);
+        IntStream.range(0, 4).forEach(i -> traffic.send("kept", "x"));
+        traffic.consumeAll("keeper", "kept");
+
+        for (String wrong :
+                List.of("broker-b:0:99", "broker-b:9:0", "broker-c:0:0", "broker-b:0:-1", "")) {
+            var answer =
+                    http.post(
+                            "/api/v1/groups/keeper/reset", "topic=kept&plan=broker-a:0:0," + wrong);
+
+            assertTrue(answer.statusCode() >= 400, wrong);
+            assertEquals(0, lag("keeper", "kept"), wrong);
+        }
+    }
+
+    @Test
+    void listsMoreGroupsThanFitIntoOneAnswerOfABroker(@TempDir Path home) {
+        try (var large = new ConsoleCluster(home)) {
+            String address = large.admin().cluster().masters().get(0).address();
+            var groups =
+                    new SubscriptionGroupList(
+                            IntStream.range(0, 4_100)
+                                    .mapToObj(i -> SubscriptionGroupConfig.named("g" + i))
+                                    .toList());
+            var request =
+                    RemotingCommand.request(
+                            RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST,
+                            CommandHeader.EMPTY,
+                            groups.toJson());
+            large.admin()
+                    .connections()
+                    .call(address, request, Deadline.LONG)
+                    .thenAccept(RemotingCommand::release)
+                    .orTimeout(Deadline.LONG.toSeconds(), TimeUnit.SECONDS)
+                    .join();
+
+            assertEquals(4_100, large.admin().backlog().summaries(address).orElseThrow().size());
+        }
+    }
+
+    private static long lag(String group, String topic) {
+        return cluster.admin().backlog().ofGroup(group, topic).total().behind();
+    }
+
+    private static List<String> listed(String query, String member) {
+        return column(
+                http.json("/api/v1/groups?" + query).requireObject("groups"), "items", member);
+    }
+}
