@@ -24,8 +24,11 @@ import net.jpountz.lz4.LZ4FrameOutputStream;
  * }</pre>
  *
  * <p>A few kilobytes of zlib can expand to gigabytes. Decompression stops at the caller's limit,
- * and allocates memory for actual output, never by a size field of the input. The zstd window is
- * limited, too.
+ * and allocates memory for actual output, never by a size field of the input. Zstd's window
+ * is limited to 128 MiB by the library, and takes memory only as it fills with output.
+ *
+ * <p>Applications may have older versions of the libraries, so this class uses only what zstd-jni
+ * 1.5.2 and lz4-java 1.8 have.
  *
  * <p>Threads: safe for any thread. Errors: {@link BodyCodecException}.
  */
@@ -41,8 +44,6 @@ public final class BodyCodec {
     private static final int ZLIB_LEVEL = 5; // as in Apache's client
     private static final int ZSTD_LEVEL = 3;
     private static final int CHUNK_BYTES = 8 * 1024;
-    private static final int SMALLEST_WINDOW_LOG =
-            23; // 8 MiB, the maximum of zstd's standard levels
 
     private BodyCodec() {}
 
@@ -66,7 +67,7 @@ public final class BodyCodec {
      * @throws BodyCodecException if the input is damaged or its output exceeds the limit
      */
     public static byte[] decompress(CompressionType type, byte[] compressed, int maxBytes) {
-        try (InputStream in = reader(type, compressed, maxBytes)) {
+        try (InputStream in = reader(type, compressed)) {
             return readAll(in, type, compressed.length, maxBytes);
         } catch (IOException | ZstdException e) {
             throw new BodyCodecException(
@@ -91,19 +92,13 @@ public final class BodyCodec {
                 : body;
     }
 
-    private static InputStream reader(CompressionType type, byte[] compressed, int maxBytes)
-            throws IOException {
+    private static InputStream reader(CompressionType type, byte[] compressed) throws IOException {
         InputStream in = new ByteArrayInputStream(compressed);
         return switch (type) {
             case ZLIB -> new InflaterInputStream(in);
             case LZ4 -> new LZ4FrameInputStream(in);
-            case ZSTD -> new ZstdInputStream(in).setLongMax(windowLog(maxBytes));
+            case ZSTD -> new ZstdInputStream(in);
         };
-    }
-
-    private static int windowLog(int maxBytes) {
-        int log = Integer.SIZE - Integer.numberOfLeadingZeros(Math.max(1, maxBytes - 1));
-        return Math.max(SMALLEST_WINDOW_LOG, log);
     }
 
     private static byte[] readAll(
