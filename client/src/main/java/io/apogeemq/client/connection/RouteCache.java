@@ -172,6 +172,21 @@ public final class RouteCache {
                         });
     }
 
+    /**
+     * Asks for the names of the brokers that create topics on first use. The answer is not cached, so
+     * these brokers get no heartbeats for it.
+     */
+    public CompletableFuture<Set<String>> brokersThatCreateTopics() {
+        return ask(TopicName.AUTO_CREATE_TEMPLATE)
+                .handle(
+                        (template, failure) -> {
+                            if (failure != null && !isTopicMissing(cause(failure))) {
+                                throw new CompletionException(cause(failure));
+                            }
+                            return failure == null ? template.brokers().keySet() : Set.of();
+                        });
+    }
+
     /** All broker groups of known routes, by name. */
     public Map<String, BrokerData> brokers() {
         Map<String, BrokerData> all = new TreeMap<>();

@@ -41,6 +41,7 @@ final class GroupMember {
     private final Delivery delivery;
     private final Announcer announcer;
     private final HeldQueues queues;
+    private final GrowingRoutes growingRoutes;
     private final Optional<Rebalancer> rebalancer;
     private final List<Registration> registrations = new ArrayList<>(); // start and close only
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -81,6 +82,8 @@ final class GroupMember {
         ConsumerTimings timings = settings.timings();
         QueueCalls calls = new QueueCalls(connections);
         this.announcer = new Announcer(group, connections, subscriptions, timings.busyRetryDelay());
+        this.growingRoutes =
+                new GrowingRoutes(connections.routes(), subscriptions::topics, connections.clock());
         this.queues =
                 new HeldQueues(
                         group,
@@ -162,6 +165,7 @@ final class GroupMember {
         registrations.add(connections.registerConsumer(requests));
         registrations.add(connections.routes().onChange(this::onRouteChanged));
         repeat(timings.persistPeriod(), queues::store);
+        repeat(GrowingRoutes.PERIOD, growingRoutes::refresh);
         if (settings.isLocking()) {
             repeat(timings.lockPeriod(), queues::renewLocks);
         }
@@ -225,6 +229,7 @@ final class GroupMember {
 
     private void onRouteChanged(TopicRoute route) {
         if (subscriptions.topics().contains(route.topic())) {
+            growingRoutes.onRouteChanged();
             rebalance();
         }
     }
