@@ -1,5 +1,6 @@
 package io.apogeemq.client.connection;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.client.error.ClientClosedException;
@@ -8,9 +9,11 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.remoting.transport.EventLoops;
+import io.apogeemq.remoting.transport.TransportWarmUp;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -51,6 +54,11 @@ public final class ClientConnections implements AutoCloseable {
 
     /** One minute by default; brokers register every 30 seconds. */
     private static final int REFRESHES_TO_FORGET = 2;
+
+    private static final String SAMPLE_ROUTE =
+            """
+            {"brokerDatas":[{"brokerAddrs":{0:"127.0.0.1:1"},"brokerName":"a","cluster":"c"}],
+             "queueDatas":[{"brokerName":"a","perm":6,"readQueueNums":2,"writeQueueNums":2}]}""";
 
     private final String name;
     private final String clientId;
@@ -193,6 +201,18 @@ public final class ClientConnections implements AutoCloseable {
             throw closedError();
         }
         client.oneway(address, request);
+    }
+
+    /**
+     * Does the work of a first request that needs no server, so that it does not count against that
+     * request's timeout. Takes a moment in a fresh process.
+     *
+     * @param sample a request of the kind that will be sent; it is released
+     */
+    public void warmUp(RemotingCommand sample) {
+        TransportWarmUp.run(loops, sample);
+        TopicRoute.of("sample", TopicRouteData.fromJson(SAMPLE_ROUTE.getBytes(UTF_8)));
+        members.heartbeat(clientId).toJson();
     }
 
     /** The current connection to this address, if any. */

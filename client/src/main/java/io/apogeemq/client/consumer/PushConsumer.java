@@ -19,8 +19,10 @@ import io.apogeemq.common.topic.TopicName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -231,6 +233,7 @@ public final class PushConsumer implements AutoCloseable {
         private String group = "";
         private final Map<String, FilterExpression> subscriptions = new LinkedHashMap<>();
         private BatchListener listener; // null: none yet
+        private final List<ConsumeInterceptor> interceptors = new ArrayList<>();
         private boolean isOrderly;
         private int batchSize = 1;
         private MessageModel model = MessageModel.CLUSTERING;
@@ -434,6 +437,12 @@ public final class PushConsumer implements AutoCloseable {
             return this;
         }
 
+        /** Adds an interceptor around the listener; the first one added is the outermost. */
+        public Builder interceptor(ConsumeInterceptor interceptor) {
+            interceptors.add(requireNonNull(interceptor, "interceptor"));
+            return this;
+        }
+
         Builder timings(ConsumerTimings wanted) {
             timings = wanted;
             return this;
@@ -453,7 +462,7 @@ public final class PushConsumer implements AutoCloseable {
                 return new PushConsumer(
                         config,
                         timings,
-                        listener,
+                        InterceptedListener.of(group, interceptors, listener),
                         new ReceivedMessages(maxBodyBytes),
                         localOffsets,
                         traceTopic,

@@ -21,6 +21,7 @@ import io.apogeemq.remoting.transport.RemotingException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -79,12 +80,18 @@ public final class Producer implements AutoCloseable {
     private final boolean ownsConnections;
     private final Sender sender;
     private final UniqueKeys uniqueKeys;
+    private final SendInterceptors interceptors;
     private final RequestReply requests;
     private final Registration registration;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private Producer(ProducerConfig config, ClientConnections connections, boolean owned) {
+    private Producer(
+            ProducerConfig config,
+            SendInterceptors interceptors,
+            ClientConnections connections,
+            boolean owned) {
         this.config = config;
+        this.interceptors = interceptors;
         this.connections = connections;
         this.ownsConnections = owned;
         this.uniqueKeys =
@@ -98,10 +105,22 @@ public final class Producer implements AutoCloseable {
         this.requests =
                 new RequestReply(
                         connections,
-                        this::sendAsync,
+                        this::start,
+                        interceptors,
                         new InFlightBudget(
                                 config.maxInFlightMessages(), config.maxInFlightBytes()));
         this.registration = connections.registerProducer(config.group());
+        try {
+            WarmUp.run(connections, config, uniqueKeys);
+        } catch (RuntimeException
+                | LinkageError e) { // such as a compression library that is missing
+            registration.close();
+            sender.close();
+            if (owned) {
+                connections.close();
+            }
+            throw e;
+        }
     }
 
     /** Creates a builder with default settings; NameServers and group are required. */
@@ -127,6 +146,12 @@ public final class Producer implements AutoCloseable {
     public SendReceipt send(Message message, SendOptions options) {
         requireNonNull(message, "message");
         requireNonNull(options, "options");
+        return interceptors.isEmpty()
+                ? sendAndWait(message, options)
+                : interceptors.send(List.of(message), it -> sendAndWait(it.get(0), options));
+    }
+
+    private SendReceipt sendAndWait(Message message, SendOptions options) {
         requireOpen();
         requireMayWait("send");
         check(message);
@@ -151,6 +176,10 @@ public final class Producer implements AutoCloseable {
     public SendReceipt send(List<Message> batch, SendOptions options) {
         requireNonNull(batch, "batch");
         requireNonNull(options, "options");
+        return interceptors.send(batch, it -> sendAndWait(it, options));
+    }
+
+    private SendReceipt sendAndWait(List<Message> batch, SendOptions options) {
         requireOpen();
         requireMayWait("send");
         OutgoingMessage message = prepare(batch);
@@ -172,6 +201,12 @@ public final class Producer implements AutoCloseable {
     public CompletableFuture<SendReceipt> sendAsync(Message message, SendOptions options) {
         requireNonNull(message, "message");
         requireNonNull(options, "options");
+        return interceptors.isEmpty()
+                ? start(message, options)
+                : interceptors.sendAsync(message, it -> start(it, options));
+    }
+
+    private CompletableFuture<SendReceipt> start(Message message, SendOptions options) {
         try {
             requireOpen();
             check(message);
@@ -191,6 +226,10 @@ public final class Producer implements AutoCloseable {
     public CompletableFuture<SendReceipt> sendAsync(List<Message> batch, SendOptions options) {
         requireNonNull(batch, "batch");
         requireNonNull(options, "options");
+        return interceptors.sendAsync(batch, it -> start(it, options));
+    }
+
+    private CompletableFuture<SendReceipt> start(List<Message> batch, SendOptions options) {
         try {
             requireOpen();
             OutgoingMessage message = prepare(batch);
@@ -214,6 +253,12 @@ public final class Producer implements AutoCloseable {
         requireNonNull(message, "message");
         requireNonNull(options, "options");
         requireMayWait("sendAsyncWhenRoom");
+        return interceptors.isEmpty()
+                ? startWhenRoom(message, options)
+                : interceptors.sendAsync(message, it -> startWhenRoom(it, options));
+    }
+
+    private CompletableFuture<SendReceipt> startWhenRoom(Message message, SendOptions options) {
         try {
             requireOpen();
             check(message);
@@ -238,6 +283,14 @@ public final class Producer implements AutoCloseable {
     public void sendOneway(Message message, SendOptions options) {
         requireNonNull(message, "message");
         requireNonNull(options, "options");
+        if (interceptors.isEmpty()) {
+            writeOneway(message, options);
+        } else {
+            interceptors.sendOneway(message, it -> writeOneway(it, options));
+        }
+    }
+
+    private void writeOneway(Message message, SendOptions options) {
         requireOpen();
         check(message);
         OutgoingMessage outgoing =
@@ -456,6 +509,7 @@ public final class Producer implements AutoCloseable {
         private int maxBatchMessages = 1024;
         private int maxBatchBytes = 256 * 1024;
         private Optional<String> traceTopic = Optional.empty();
+        private final List<SendInterceptor> interceptors = new ArrayList<>();
 
         private Builder() {
             own.name("apogeemq-producer");
@@ -579,8 +633,15 @@ public final class Producer implements AutoCloseable {
             return this;
         }
 
+        /** Adds an interceptor; they see each message in the order in which they were added. */
+        public Builder interceptor(SendInterceptor interceptor) {
+            interceptors.add(requireNonNull(interceptor, "interceptor"));
+            return this;
+        }
+
         /**
-         * Starts the producer. It connects on the first send.
+         * Starts the producer and loads the code that sends, which takes a moment in a fresh process.
+         * It connects on the first send.
          *
          * @throws ClientConfigException if a setting is invalid
          */
@@ -603,9 +664,11 @@ public final class Producer implements AutoCloseable {
                             maxBatchMessages,
                             maxBatchBytes,
                             traceTopic);
-            return shared.isPresent()
-                    ? new Producer(config, shared.get(), false)
-                    : new Producer(config, own.build(), true);
+            return new Producer(
+                    config,
+                    new SendInterceptors(interceptors),
+                    shared.orElseGet(own::build),
+                    shared.isEmpty());
         }
     }
 }

@@ -47,6 +47,7 @@ final class RequestReply {
 
     private final ClientConnections connections;
     private final Sending sending;
+    private final SendInterceptors interceptors;
     private final InFlightBudget waiting;
     private final ConcurrentMap<String, CompletableFuture<Void>> announced =
             new ConcurrentHashMap<>(); // by topic
@@ -58,9 +59,15 @@ final class RequestReply {
     }
 
     /**
+     * @param sending calls no interceptors: a request may leave on another thread than the caller's
      * @param waiting limits the requests without reply
      */
-    RequestReply(ClientConnections connections, Sending sending, InFlightBudget waiting) {
+    RequestReply(
+            ClientConnections connections,
+            Sending sending,
+            SendInterceptors interceptors,
+            InFlightBudget waiting) {
+        this.interceptors = interceptors;
         this.connections = connections;
         this.sending = sending;
         this.waiting = waiting;
@@ -84,7 +91,9 @@ final class RequestReply {
                         .timer()
                         .after(
                                 timeout,
-                                () -> reply.completeExceptionally(late(message, timeout, sent)),
+                                () ->
+                                        reply.completeExceptionally(
+                                                late(message, timeout, sent.get())),
                                 () -> reply.completeExceptionally(closed()));
         reply.whenComplete((received, failure) -> timer.close());
         Message request =
@@ -94,8 +103,16 @@ final class RequestReply {
                                 .put(PropertyKeys.REPLY_TO_CLIENT, connections.clientId())
                                 .put(PropertyKeys.TTL, Long.toString(timeout.toMillis()))
                                 .build());
-        inTime(announce(message.topic()), timeout.dividedBy(2))
-                .whenComplete((done, failure) -> send(request, deadlineNanos, reply, sent));
+        interceptors
+                .sendAsync(request, it -> announceAndSend(it, timeout, deadlineNanos, reply))
+                .whenComplete(
+                        (receipt, failure) -> {
+                            if (failure == null) {
+                                sent.set(true);
+                            } else {
+                                reply.completeExceptionally(failure);
+                            }
+                        });
         return reply;
     }
 
@@ -110,28 +127,36 @@ final class RequestReply {
         return waited;
     }
 
-    private void send(
-            Message request,
-            long deadlineNanos,
-            CompletableFuture<Message> reply,
-            AtomicBoolean sent) {
-        long leftNanos = deadlineNanos - connections.clock().nanoTime();
-        if (reply.isDone() || leftNanos <= 0) {
-            return; // timed out or cancelled
-        }
-        sending.send(request, SendOptions.DEFAULT.withTimeout(Duration.ofNanos(leftNanos)))
+    private CompletableFuture<SendReceipt> announceAndSend(
+            Message request, Duration timeout, long deadlineNanos, CompletableFuture<?> reply) {
+        CompletableFuture<SendReceipt> result = new CompletableFuture<>();
+        inTime(announce(request.topic()), timeout.dividedBy(2))
                 .whenComplete(
-                        (receipt, failure) -> {
-                            if (failure == null) {
-                                sent.set(true);
-                            } else {
-                                reply.completeExceptionally(failure);
+                        (done, failure) -> {
+                            long leftNanos = deadlineNanos - connections.clock().nanoTime();
+                            if (reply.isDone() || leftNanos <= 0) { // timed out or cancelled
+                                result.completeExceptionally(late(request, timeout, false));
+                                return;
                             }
+                            Duration left = Duration.ofNanos(leftNanos);
+                            sending.send(request, SendOptions.DEFAULT.withTimeout(left))
+                                    .whenComplete((receipt, why) -> settle(result, receipt, why));
                         });
+        return result;
     }
 
-    private static TimedOutException late(Message message, Duration timeout, AtomicBoolean sent) {
-        return sent.get()
+    /** Unlike thenCompose, this does not wrap the failure. */
+    private static void settle(
+            CompletableFuture<SendReceipt> result, SendReceipt receipt, Throwable failure) {
+        if (failure == null) {
+            result.complete(receipt);
+        } else {
+            result.completeExceptionally(failure);
+        }
+    }
+
+    private static TimedOutException late(Message message, Duration timeout, boolean wasSent) {
+        return wasSent
                 ? TimedOutException.noReply(message.topic(), timeout.toMillis())
                 : new TimedOutException(
                         "request to topic '" + message.topic() + "'", timeout.toMillis());
@@ -182,7 +207,8 @@ final class RequestReply {
      * @return false if the requester is gone
      */
     CompletableFuture<Boolean> reply(MessageExt request, byte[] body) {
-        return sending.send(replyTo(request, body), SendOptions.DEFAULT)
+        return interceptors
+                .sendAsync(replyTo(request, body), it -> sending.send(it, SendOptions.DEFAULT))
                 .handle(
                         (receipt, failure) -> {
                             if (failure == null) {
