@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread {@code timer}: runs each task when its time has come, and sleeps in between.
+ * The thread {@code timer}: runs each task when its time has come, and sleeps in between. When
+ * it finds that the time of day was set forward, it runs them all.
  *
  * <p>Threads: tasks are added before {@link #start} and run on the thread {@code timer}.
  *
@@ -24,6 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class TimerThread implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(TimerThread.class);
     private static final long RETRY_MILLIS = 1000;
+    private static final long CLOCK_STEP_MILLIS = 50; // less may be a pause between two readings
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
     private final Clock clock;
@@ -32,11 +34,16 @@ public final class TimerThread implements AutoCloseable {
     private final LogThrottle failures;
     private final FailingTasks failing;
     private final Loop loop;
+    private long
+            startMillis; // time of day at the start, by the clock's present setting; confined to
+
+    // timer
 
     public TimerThread(Clock clock, Loops loops, FailingTasks failing) {
         this.failing = failing;
         this.clock = clock;
         this.startNanos = clock.nanoTime();
+        this.startMillis = clock.millis();
         this.failures = new LogThrottle(LOG_INTERVAL, clock);
         this.loop =
                 failing.watching(loops)
@@ -62,13 +69,22 @@ public final class TimerThread implements AutoCloseable {
 
     private long turn() {
         long next = Loop.UNTIL_WOKEN;
+        boolean allAreDue = wasClockSetForward();
         for (Task task : tasks) {
-            if (task.atNanos.get() <= sinceStart()) {
+            if (allAreDue || task.atNanos.get() <= sinceStart()) {
                 task.run();
             }
             next = Math.min(next, task.atNanos.get());
         }
         return next == Loop.UNTIL_WOKEN ? next : Math.max(0, next - sinceStart());
+    }
+
+    private boolean wasClockSetForward() {
+        long step = clock.millis() - TimeUnit.NANOSECONDS.toMillis(sinceStart()) - startMillis;
+        if (Math.abs(step) >= CLOCK_STEP_MILLIS) {
+            startMillis += step;
+        }
+        return step >= CLOCK_STEP_MILLIS;
     }
 
     private long sinceStart() {
