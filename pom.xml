@@ -25,9 +25,11 @@
         <module>namesrv</module>
         <module>broker</module>
         <module>client</module>
+        <module>client/shaded</module>
         <module>distribution/src/test/peers/rocketmq5</module>
         <module>distribution/src/test/peers/rocketmq4</module>
         <module>distribution</module>
+        <module>distribution/testkit</module>
     </modules>
 
     <properties>
@@ -56,11 +58,17 @@
         <archunit.version>1.5.0</archunit.version>
         <jmh.version>1.37</jmh.version>
         <selenium.version>4.53.0</selenium.version>
+        <opentelemetry.version>1.68.0</opentelemetry.version>
         <h2.version>2.3.232</h2.version>
         <postgresql.version>42.7.13</postgresql.version>
         <rocketmq5.version>5.5.0</rocketmq5.version>
         <rocketmq4.version>4.9.8</rocketmq4.version>
         <kafka.version>4.4.0</kafka.version>
+        <!-- What applications have beside our jars: the libraries of Apache's client 4.9, and Spring. -->
+        <rocketmq4.netty.version>4.1.65.Final</rocketmq4.netty.version>
+        <rocketmq4.zstd.version>1.5.2-2</rocketmq4.zstd.version>
+        <spring-boot.version>3.4.5</spring-boot.version>
+        <rocketmq-spring.version>2.3.3</rocketmq-spring.version>
 
         <errorprone.version>2.42.0</errorprone.version>
         <google-java-format.version>1.28.0</google-java-format.version>
@@ -286,6 +294,42 @@
                     <artifactId>exec-maven-plugin</artifactId>
                     <version>3.6.2</version>
                 </plugin>
+                <plugin>
+                    <groupId>org.apache.maven.plugins</groupId>
+                    <artifactId>maven-shade-plugin</artifactId>
+                    <version>3.6.2</version>
+                    <configuration>
+                        <!-- What is bundled is declared optional, so the pom is right as it is. -->
+                        <createDependencyReducedPom>false</createDependencyReducedPom>
+                        <filters>
+                            <filter>
+                                <artifact>*:*</artifact>
+                                <!-- Other tools would take these for descriptions of the application's own libraries. -->
+                                <excludes>
+                                    <exclude>META-INF/MANIFEST.MF</exclude>
+                                    <exclude>META-INF/io.netty.versions.properties</exclude>
+                                    <exclude>META-INF/maven/io.netty/netty-transport-native-*/**</exclude>
+                                    <exclude>META-INF/native-image/**</exclude>
+                                    <exclude>META-INF/proguard/**</exclude>
+                                    <exclude>META-INF/scm/**</exclude>
+                                    <exclude>META-INF/services/**</exclude>
+                                    <exclude>META-INF/versions/**</exclude>
+                                    <exclude>schema/**</exclude>
+                                </excludes>
+                            </filter>
+                        </filters>
+                    </configuration>
+                </plugin>
+                <plugin>
+                    <groupId>org.apache.maven.plugins</groupId>
+                    <artifactId>maven-invoker-plugin</artifactId>
+                    <version>3.9.1</version>
+                </plugin>
+                <plugin>
+                    <groupId>org.codehaus.mojo</groupId>
+                    <artifactId>build-helper-maven-plugin</artifactId>
+                    <version>3.6.1</version>
+                </plugin>
             </plugins>
         </pluginManagement>
 
@@ -407,6 +451,46 @@
     </build>
 
     <profiles>
+        <profile>
+            <!-- Adds jars of sources and Javadoc. -->
+            <id>release</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-source-plugin</artifactId>
+                        <version>3.3.1</version>
+                        <executions>
+                            <execution>
+                                <id>sources</id>
+                                <goals>
+                                    <goal>jar-no-fork</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-javadoc-plugin</artifactId>
+                        <version>3.11.2</version>
+                        <executions>
+                            <execution>
+                                <id>javadoc</id>
+                                <goals>
+                                    <goal>jar</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                        <configuration>
+                            <doclint>none</doclint>
+                            <quiet>true</quiet>
+                            <notimestamp>true</notimestamp>
+                            <detectOfflineLinks>false</detectOfflineLinks>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
         <profile>
             <!-- What distribution/bin/compare-with-kafka needs. -->
             <id>kafka</id>

@@ -15,26 +15,39 @@ import org.junit.jupiter.api.Test;
 /** The programs that the guide shows are those that are compiled and run here. */
 class GuideTest {
     private static final Path EXAMPLES = Path.of("src/test/java/io/apogeemq/client/examples");
+    private static final Path KIT = Path.of("../distribution/testkit/src");
     private static final Path GUIDE = Path.of("../docs/guide");
     private static final Pattern PROGRAM = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
     @Test
     void showsTheExamples() throws IOException {
-        String examples = String.join("\n", texts(EXAMPLES, ".java"));
+        String examples =
+                String.join("\n", texts(EXAMPLES, ".java"))
+                        + String.join("\n", texts(KIT, ".java"));
 
         int shown = 0;
         for (String page : texts(GUIDE, ".md")) {
             for (MatchResult program : PROGRAM.matcher(page).results().toList()) {
                 String inClass = program.group(1).indent(4).replaceAll("(?m)^ +$", "");
-                assertTrue(examples.contains(inClass), program.group(1));
+                assertTrue(
+                        examples.contains(inClass)
+                                || hasEveryImport(examples, program.group(1))
+                                || examples.contains(program.group(1)),
+                        program.group(1));
                 shown++;
             }
         }
         assertTrue(shown >= 7, shown + " programs");
     }
 
+    /** For a block of imports alone. */
+    private static boolean hasEveryImport(String examples, String block) {
+        return block.lines()
+                .allMatch(line -> line.startsWith("import ") && examples.contains(line));
+    }
+
     private static List<String> texts(Path folder, String ending) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.walk(folder)) {
             List<String> texts = new ArrayList<>();
             for (Path file : files.filter(it -> it.toString().endsWith(ending)).toList()) {
                 texts.add(Files.readString(file));

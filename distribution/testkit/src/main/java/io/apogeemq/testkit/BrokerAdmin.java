@@ -1,0 +1,97 @@
+package io.apogeemq.testkit;
+
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicFilterType;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
+import io.apogeemq.remoting.protocol.topic.CreateTopicRequestHeader;
+import io.apogeemq.remoting.protocol.topic.GetTopicStatsInfoRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicOffset;
+import io.apogeemq.remoting.protocol.topic.TopicStatsTable;
+import java.time.Duration;
+import java.util.concurrent.CompletionException;
+
+/**
+ * The admin requests of the kit. The client library would bring compression libraries along.
+ *
+ * <p>Threads: safe for any thread; waits for the broker.
+ */
+final class BrokerAdmin {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final Caller caller;
+    private final String address;
+
+    private record Answer(int code, String remark, byte[] body) {
+        byte[] require(String what) {
+            if (code != ResponseCode.SUCCESS) {
+                throw new IllegalArgumentException(what + " was refused: " + remark);
+            }
+            return body;
+        }
+    }
+
+    BrokerAdmin(Caller caller, String address) {
+        this.caller = caller;
+        this.address = address;
+    }
+
+    /** The broker answers when the NameServer knows the topic. */
+    void createTopic(String topic, int queues) {
+        var header =
+                new CreateTopicRequestHeader(
+                        topic,
+                        TopicName.AUTO_CREATE_TEMPLATE,
+                        queues,
+                        queues,
+                        QueuePermission.READ_WRITE,
+                        TopicFilterType.SINGLE_TAG.name(),
+                        0,
+                        false,
+                        "",
+                        false);
+        ask(RemotingCommand.request(RequestCode.UPDATE_AND_CREATE_TOPIC, header))
+                .require("creation of topic '" + topic + "'");
+    }
+
+    void createGroup(String group) {
+        byte[] config = SubscriptionGroupConfigJson.toJson(SubscriptionGroupConfig.named(group));
+        int code = RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP;
+        ask(RemotingCommand.request(code, CommandHeader.EMPTY, config))
+                .require("creation of group '" + group + "'");
+        createTopic(GroupName.retryTopic(group), 1);
+        createTopic(GroupName.deadLetterTopic(group), 1);
+    }
+
+    long messageCount(String topic) {
+        var header = new GetTopicStatsInfoRequestHeader(topic);
+        Answer answer = ask(RemotingCommand.request(RequestCode.GET_TOPIC_STATS_INFO, header));
+        if (answer.code() == ResponseCode.TOPIC_NOT_EXIST) {
+            return 0;
+        }
+        var stats = TopicStatsTable.fromJson(answer.require("count of topic '" + topic + "'"));
+        return stats.offsetTable().values().stream().mapToLong(TopicOffset::maxOffset).sum();
+    }
+
+    private Answer ask(RemotingCommand request) {
+        RemotingCommand response;
+        try {
+            response = caller.call(address, request, TIMEOUT).join();
+        } catch (CompletionException e) {
+            throw new IllegalStateException(
+                    "the embedded broker is closed or does not respond", e.getCause());
+        }
+        try {
+            return new Answer(response.code(), response.remark(), response.bodyBytes());
+        } finally {
+            response.release();
+        }
+    }
+}

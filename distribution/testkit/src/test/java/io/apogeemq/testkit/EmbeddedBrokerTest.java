@@ -1,0 +1,93 @@
+package io.apogeemq.testkit;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.message.Message;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Start and stop. */
+class EmbeddedBrokerTest {
+    private final Set<Thread> threadsBefore = Thread.getAllStackTraces().keySet();
+
+    @Test
+    void takesTheLargestMessageAndLeavesNothingBehind() throws IOException {
+        EmbeddedBroker broker = EmbeddedBroker.start();
+        try (broker;
+                Producer producer =
+                        Producer.builder()
+                                .nameServers(broker.nameServerAddress())
+                                .group("shop")
+                                .noCompression()
+                                .sendTimeout(Duration.ofSeconds(30))
+                                .build()) {
+            producer.send(Message.builder("orders").keys("4711").body("paid").build());
+            await().atMost(30, SECONDS).until(() -> broker.messageCount("orders") == 1);
+            long bytes = bytesIn(broker.directory());
+            assertTrue(bytes < 12 << 20, bytes + " bytes");
+
+            producer.send(Message.of("orders", new byte[4 << 20]));
+            producer.send(Message.of("orders", new byte[4 << 20]));
+        }
+
+        assertFalse(Files.exists(broker.directory()));
+        assertRefused(broker.nameServerAddress());
+        assertRefused(broker.brokerAddress());
+        awaitNoThreads();
+        assertThrows(IllegalStateException.class, () -> broker.createTopic("late"));
+        broker.close();
+    }
+
+    @Test
+    void namesAMistakeAndStopsWhatWasStarted() {
+        var misspelt = EmbeddedBroker.builder().setting("autoCreateTopicEnabled", "false");
+        var badTopic = EmbeddedBroker.builder().topics("no topic");
+
+        String setting = assertThrows(RuntimeException.class, misspelt::start).getMessage();
+        String topic = assertThrows(IllegalArgumentException.class, badTopic::start).getMessage();
+
+        assertTrue(setting.contains("autoCreateTopicEnabled"), setting);
+        assertTrue(topic.contains("'no topic'"), topic);
+        awaitNoThreads();
+    }
+
+    private void awaitNoThreads() {
+        await().atMost(30, SECONDS)
+                .pollInSameThread()
+                .untilAsserted(() -> assertEquals(List.of(), addedThreads()));
+    }
+
+    /** Except those that the JDK keeps for the whole process. */
+    private List<String> addedThreads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> !threadsBefore.contains(thread))
+                .map(Thread::getName)
+                .filter(name -> !name.matches("CompletableFutureDelayScheduler|ForkJoinPool.*"))
+                .toList();
+    }
+
+    private static void assertRefused(String address) {
+        int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
+        assertThrows(ConnectException.class, () -> new Socket("127.0.0.1", port).close());
+    }
+
+    private static long bytesIn(Path folder) throws IOException {
+        try (Stream<Path> paths = Files.walk(folder)) {
+            return paths.mapToLong(path -> path.toFile().length()).sum();
+        }
+    }
+}

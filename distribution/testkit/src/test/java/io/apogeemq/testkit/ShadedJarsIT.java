@@ -1,0 +1,91 @@
+package io.apogeemq.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.common.message.CompressionType;
+import io.apogeemq.remoting.transport.EventLoops;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The two jars that applications put beside libraries of their own. */
+class ShadedJarsIT {
+    private static final String JAR = "-" + System.getProperty("apogeemq.version") + ".jar";
+    private static final String KIT = "target/apogeemq-testkit" + JAR;
+    private static final String CLIENT = "../../client/shaded/target/apogeemq-client-shaded" + JAR;
+    private static final Path PEER = Path.of("../src/test/peers/rocketmq4/target/classpath.txt");
+
+    @Test
+    void containNothingThatAnotherJarCouldHave() throws IOException {
+        assertEquals(List.of(), entriesOutside(KIT, "io/apogeemq/testkit/.*"));
+        assertEquals(
+                List.of(),
+                entriesOutside(
+                        CLIENT,
+                        "io/apogeemq/(client|common|remoting|shaded)/.*"
+                                + "|META-INF/native/libio_apogeemq_shaded_netty_.*"));
+    }
+
+    @Test
+    void workBehindApachesClientWithItsOldLibraries(@TempDir Path folder) throws Exception {
+        List<String> classPath = new ArrayList<>();
+        classPath.add("target/old-libraries/*"); // Netty 4.1 and zstd-jni 1.5.2
+        for (String jar : Files.readString(PEER).trim().split(File.pathSeparator, -1)) {
+            if (!Path.of(jar).getFileName().toString().matches("(netty|zstd|logback)-.*")) {
+                classPath.add(jar); // with lz4-java 1.8
+            }
+        }
+        classPath.addAll(List.of(CLIENT, KIT, "target/test-classes"));
+        Path output = folder.resolve("output");
+
+        Process application =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-XX:TieredStopAtLevel=1",
+                                "-Djava.io.tmpdir=" + folder,
+                                "-Dio.netty.transport.noNative=true", // not meant for our copy
+                                "-cp",
+                                String.join(File.pathSeparator, classPath),
+                                ShadedApplication.class.getName())
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start();
+        try {
+            assertTrue(application.waitFor(2, TimeUnit.MINUTES), "the application did not end");
+        } finally {
+            application.destroyForcibly();
+        }
+
+        String printed = Files.readString(output);
+        assertEquals(0, application.exitValue(), printed);
+        for (CompressionType type : CompressionType.values()) {
+            assertTrue(printed.contains(type + " arrived"), printed);
+        }
+        try (EventLoops unshaded = new EventLoops("io", 1, EventLoops.Transport.AUTO)) {
+            assertTrue(printed.contains("transport " + unshaded.transport()), printed);
+        }
+    }
+
+    private static List<String> entriesOutside(String jar, String allowed) throws IOException {
+        try (ZipFile zip = new ZipFile(jar)) {
+            return zip.stream()
+                    .filter(entry -> !entry.isDirectory())
+                    .map(ZipEntry::getName)
+                    .filter(name -> !name.matches(allowed))
+                    .filter(
+                            name ->
+                                    !name.matches(
+                                            "META-INF/(MANIFEST.MF|maven/.*|LICENSE.*|NOTICE.*)"))
+                    .toList();
+        }
+    }
+}

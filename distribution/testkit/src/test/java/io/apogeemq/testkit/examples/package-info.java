@@ -1,0 +1,2 @@
+/** The programs that the guide shows. */
+package io.apogeemq.testkit.examples;
