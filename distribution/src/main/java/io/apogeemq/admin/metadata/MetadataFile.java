@@ -42,7 +42,7 @@ import java.util.function.Consumer;
  * <p>Errors: {@link CommandFailed}, which names the file, the entry and the problem.
  */
 final class MetadataFile {
-    /** About 50,000 topics, which also fit into one request. */
+    /** The limit of a frame, too; an export takes about 200 bytes a topic. */
     static final int MAX_BYTES = 16 << 20;
 
     private static final int MAX_QUEUES = 65_536;
