@@ -9,7 +9,6 @@ import io.apogeemq.common.config.ConfigResolver;
 import io.apogeemq.common.config.ConfigSetting;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.monitoring.MonitoringPort;
-import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,7 +104,7 @@ public final class BrokerMain implements ServerProgram {
         monitoring.open(values, MetricsKeys.PORT);
         BrokerServer server = start.parts().add(new BrokerServer(config, loops));
         server.start();
-        monitoring.watch(() -> health(server), server.metrics()::collect);
+        monitoring.watch(server::health, server.metrics()::collect);
         return List.of(bootLine(config, server));
     }
 
@@ -155,11 +154,6 @@ public final class BrokerMain implements ServerProgram {
             lines.addAll(StartWarnings.withoutEffect(given));
         }
         return lines;
-    }
-
-    static Health health(BrokerServer server) {
-        var health = server.health();
-        return new Health(health.isAlive(), health.isReady(), health.reason());
     }
 
     /** The io threads of a broker. */

@@ -92,7 +92,7 @@ public final class StandaloneServer implements AutoCloseable {
             BrokerServer broker = parts.add(new BrokerServer(brokerConfig, loops));
             broker.start();
             monitoring.watch(
-                    () -> nameServer.health().and(BrokerMain.health(broker)),
+                    () -> nameServer.health().and(broker.health()),
                     out -> {
                         nameServer.collectMetrics(out);
                         broker.metrics().collect(out);

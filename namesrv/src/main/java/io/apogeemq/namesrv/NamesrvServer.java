@@ -23,6 +23,7 @@ import io.apogeemq.namesrv.route.RouteAdminProcessor;
 import io.apogeemq.namesrv.route.RouteProcessor;
 import io.apogeemq.namesrv.route.RouteTable;
 import io.apogeemq.namesrv.route.TopicListProcessor;
+import io.apogeemq.remoting.server.ExporterKeys;
 import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.server.PortUnavailable;
 import io.apogeemq.remoting.server.RemotingServer;
@@ -88,7 +89,7 @@ public final class NamesrvServer implements AutoCloseable {
      * @throws MqException if the key-value configuration can't be read
      */
     public void start() {
-        config.notice().ifPresent(log::warn);
+        warnAbout(config);
         try {
             startParts();
         } catch (RuntimeException e) {
@@ -196,9 +197,19 @@ public final class NamesrvServer implements AutoCloseable {
 
     /** A controller without a name server, not started. */
     public static ControllerServer controllerAlone(NamesrvConfig config, EventLoops loops) {
-        config.notice().ifPresent(log::warn);
+        warnAbout(config);
         LiveConfig live = new LiveConfig(config);
         return controller(live, new ConfigProcessor(live), loops);
+    }
+
+    private static void warnAbout(NamesrvConfig config) {
+        config.notice().ifPresent(log::warn);
+        ExporterKeys.unsupported(config.values())
+                .ifPresent(
+                        type ->
+                                log.warn(
+                                        "metricsExporterType={} is not supported; scrape /metrics instead",
+                                        type));
     }
 
     private KvConfigs openKvConfigs() {
