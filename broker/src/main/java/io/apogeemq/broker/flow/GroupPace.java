@@ -73,6 +73,11 @@ public final class GroupPace {
         return delay == RateLimit.NOT_BOOKED ? BOOKS_AHEAD_NANOS : delay;
     }
 
+    /** Whether a read would have to wait now. */
+    public boolean isUsedUp() {
+        return limit.isUsedUp(clock.nanoTime());
+    }
+
     /** Forgets the turns that nobody came for. */
     void expire() {
         long now = clock.nanoTime();

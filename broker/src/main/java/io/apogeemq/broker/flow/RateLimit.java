@@ -44,6 +44,11 @@ final class RateLimit {
         return delay;
     }
 
+    /** Whether a turn that is booked now would have to wait. */
+    synchronized boolean isUsedUp(long nowNanos) {
+        return messagesUsedUntil - nowNanos > 0 || bytesUsedUntil - nowNanos > 0;
+    }
+
     /** Accounts for a turn that was used for more than was booked, or for less if negative. */
     synchronized void correct(int messages, int bytes) {
         messagesUsedUntil += costNanos(messages, quota.messagesPerSecond());

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.group;
 
+import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.remoting.command.LanguageCode;
 import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
@@ -59,6 +60,15 @@ public final class ConsumerMember {
         return version;
     }
 
+    public boolean isBroadcasting() {
+        return data.messageModel() == MessageModel.BROADCASTING;
+    }
+
+    /** Time since its last heartbeat. */
+    public long silentNanos(long nowNanos) {
+        return nowNanos - lastHeartbeatNanos;
+    }
+
     ConsumerData data() {
         return data;
     }
@@ -68,7 +78,7 @@ public final class ConsumerMember {
     }
 
     /** The subscriptions of this member by topic. */
-    Map<String, SubscriptionData> subscriptions() {
+    public Map<String, SubscriptionData> subscriptions() {
         return subscriptions;
     }
 

@@ -4,12 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.remoting.protocol.inspect.GroupInspection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
@@ -110,6 +112,29 @@ public final class QueueLocks {
                     return locks;
                 });
         return found[0];
+    }
+
+    /** The locks of a group that have not expired. */
+    public List<GroupInspection.Lock> held(String group) {
+        Map<MessageQueue, Lock> copy = new TreeMap<>();
+        byGroup.computeIfPresent(
+                group,
+                (name, locks) -> {
+                    copy.putAll(locks);
+                    return locks;
+                });
+        long now = clock.nanoTime();
+        List<GroupInspection.Lock> held = new ArrayList<>();
+        copy.forEach(
+                (queue, lock) -> {
+                    if (!isExpired(lock, now)) {
+                        long leftMillis = LEASE_TIME.minusNanos(now - lock.takenNanos).toMillis();
+                        held.add(
+                                new GroupInspection.Lock(
+                                        queue.topic(), queue.queueId(), lock.clientId, leftMillis));
+                    }
+                });
+        return held;
     }
 
     /** Removes expired locks. */

@@ -1,0 +1,121 @@
+package io.apogeemq.broker.inspect;
+
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.flow.GroupPace;
+import io.apogeemq.broker.flow.ReadQuotas;
+import io.apogeemq.broker.group.ConsumerGroup;
+import io.apogeemq.broker.group.ConsumerMember;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.offset.QueueStanding;
+import io.apogeemq.broker.stats.BrokerStats;
+import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
+import io.apogeemq.remoting.protocol.inspect.GroupInspection;
+import io.apogeemq.remoting.protocol.inspect.GroupInspection.FilterTrial;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.concurrent.TimeUnit;
+
+/** Gathers what the broker knows about one group, and changes nothing. Threads: the admin executor. */
+final class GroupInspector {
+    /** Filters are tried on so many messages of a topic, or on fewer if the group has many topics. */
+    private static final int TRIALS_PER_TOPIC = 1_000;
+
+    private static final int TRIALS_PER_GROUP = 10_000;
+
+    private final FeatureHost host;
+    private final TopicConfigs topics;
+    private final GroupFeature groups;
+    private final ConsumerOffsets offsets;
+    private final BrokerStats stats;
+    private final ReadQuotas quotas;
+    private final StallWatch stalls;
+    private final FilterProbe probe;
+
+    GroupInspector(
+            FeatureHost host,
+            TopicConfigs topics,
+            GroupFeature groups,
+            ConsumerOffsets offsets,
+            BrokerStats stats,
+            ReadQuotas quotas,
+            StallWatch stalls) {
+        this.host = host;
+        this.topics = topics;
+        this.groups = groups;
+        this.offsets = offsets;
+        this.stats = stats;
+        this.quotas = quotas;
+        this.stalls = stalls;
+        this.probe = new FilterProbe(host.store(), groups.filters());
+    }
+
+    GroupInspection inspect(String name) {
+        ConsumerGroup group = groups.consumers().find(name);
+        StallWatch.Sample sample = stalls.sample(group);
+        SortedSet<String> names = offsets.topicsOf(name);
+        names.addAll(group.subscriptions().keySet());
+        List<GroupInspection.Topic> rows =
+                names.stream()
+                        .flatMap(it -> topics.find(it).stream())
+                        .map(topic -> topic(name, group, topic, sample))
+                        .toList();
+        GroupPace pace = quotas.paceOrNull(name);
+        return new GroupInspection(
+                group.members().stream().map(this::member).toList(),
+                sample.connectedMillis(),
+                groups.locks().held(name),
+                rows,
+                pace != null && pace.isUsedUp(),
+                host.live().brokerPermission());
+    }
+
+    private GroupInspection.Member member(ConsumerMember member) {
+        InetSocketAddress peer = member.connection().remoteAddress();
+        return new GroupInspection.Member(
+                member.clientId(),
+                peer.getAddress().getHostAddress() + ":" + peer.getPort(),
+                member.isBroadcasting(),
+                TimeUnit.NANOSECONDS.toMillis(member.silentNanos(host.clock().nanoTime())),
+                List.copyOf(member.subscriptions().values()));
+    }
+
+    private GroupInspection.Topic topic(
+            String groupName, ConsumerGroup group, TopicConfig topic, StallWatch.Sample sample) {
+        String name = topic.topicName();
+        return new GroupInspection.Topic(
+                name,
+                groups.configs().isReadForbidden(groupName, name),
+                queuesInUse(groupName, topic),
+                stats.view("GROUP_GET_NUMS", name + '@' + groupName, any -> true)
+                        .map(it -> it.statsDay().sum())
+                        .orElse(0L),
+                trial(group, topic),
+                sample.stalls().getOrDefault(name, List.of()));
+    }
+
+    private FilterTrial trial(ConsumerGroup group, TopicConfig topic) {
+        SubscriptionData subscription = group.subscriptionOrNull(topic.topicName());
+        if (subscription == null) {
+            return FilterTrial.NONE;
+        }
+        int share = TRIALS_PER_GROUP / group.subscriptions().size();
+        return probe.trial(topic, subscription, Math.min(TRIALS_PER_TOPIC, share));
+    }
+
+    /** A topic that was shrunk may have left messages in queues that it no longer has. */
+    private int queuesInUse(String group, TopicConfig topic) {
+        for (int id = offsets.queueIdBound(group, topic.topicName()) - 1;
+                id >= topic.writeQueueNums();
+                id--) {
+            var at = QueueStanding.of(offsets, host.store(), group, topic.topicName(), id);
+            if (at.hasOffset() && at.next() < at.end()) {
+                return id + 1;
+            }
+        }
+        return topic.writeQueueNums();
+    }
+}

@@ -1,0 +1,67 @@
+package io.apogeemq.broker.inspect;
+
+import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
+import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.remoting.code.RequestCode.INSPECT_BROKER;
+import static io.apogeemq.remoting.code.RequestCode.INSPECT_GROUP;
+
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.flow.FlowFeature;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.lag.LagFeature;
+import io.apogeemq.broker.offset.OffsetFeature;
+import io.apogeemq.broker.stats.StatsFeature;
+import io.apogeemq.broker.topic.TopicFeature;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.protocol.group.GetConsumerConnectionListRequestHeader;
+import io.apogeemq.remoting.server.Reply;
+
+/** Tells tools why a group stands still, and which groups are in trouble. */
+public final class InspectFeature {
+    public InspectFeature(
+            FeatureHost host,
+            TopicFeature topics,
+            GroupFeature groups,
+            OffsetFeature offsets,
+            StatsFeature stats,
+            FlowFeature flow,
+            LagFeature lag) {
+        var stalls = new StallWatch(host, topics.configs(), groups, offsets.committed());
+        var growth = new LogGrowth(host.store().offsets().max());
+        host.every(StallWatch.INTERVAL, "stalls", stalls::sampleAll, host.admin());
+        host.every(
+                LogGrowth.INTERVAL,
+                "log-growth",
+                () -> growth.sample(host.store().offsets().max()));
+
+        var group =
+                new GroupInspector(
+                        host,
+                        topics.configs(),
+                        groups,
+                        offsets.committed(),
+                        stats.counters(),
+                        flow.reads(),
+                        stalls);
+        var broker = new BrokerInspector(host, topics.configs(), offsets.committed(), lag, growth);
+        host.serve(
+                INSPECT_GROUP,
+                (request, reply) -> {
+                    var header = GetConsumerConnectionListRequestHeader.read(request.fields());
+                    answer(reply, group.inspect(header.consumerGroup()));
+                },
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                INSPECT_BROKER,
+                (request, reply) -> answer(reply, broker.inspect()),
+                ADMIN,
+                ANY_ROLE);
+    }
+
+    private static void answer(Reply reply, JsonBody body) {
+        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, body.toJson()));
+    }
+}

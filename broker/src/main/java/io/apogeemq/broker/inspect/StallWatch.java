@@ -1,0 +1,130 @@
+package io.apogeemq.broker.inspect;
+
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.group.ConsumerGroup;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.offset.QueueStanding;
+import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.group.ConsumeType;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.protocol.inspect.GroupInspection.Stall;
+import io.apogeemq.store.MessageReads;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * For how long connected groups have stood at one offset while messages wait. The age of a message
+ * doesn't tell: a group that works off an old backlog is not stuck. Offsets are sampled, so commits
+ * cost nothing, and only queues with a backlog take memory.
+ *
+ * <p>Threads: safe for any thread. Reads no file.
+ */
+final class StallWatch {
+    static final Duration INTERVAL = Duration.ofSeconds(5);
+
+    private record QueueKey(String topic, int queueId) {}
+
+    private record Since(long queueOffset, long nanos) {}
+
+    private record Watched(long connectedNanos, Map<QueueKey, Since> queues) {}
+
+    /** @param stalls by topic */
+    record Sample(long connectedMillis, Map<String, List<Stall>> stalls) {}
+
+    private final MessageReads store;
+    private final Clock clock;
+    private final TopicConfigs topics;
+    private final GroupFeature groups;
+    private final ConsumerOffsets offsets;
+    private final ConcurrentMap<String, Watched> byGroup = new ConcurrentHashMap<>();
+
+    StallWatch(
+            FeatureHost host, TopicConfigs topics, GroupFeature groups, ConsumerOffsets offsets) {
+        this.store = host.store();
+        this.clock = host.clock();
+        this.topics = topics;
+        this.groups = groups;
+        this.offsets = offsets;
+    }
+
+    void sampleAll() {
+        byGroup.keySet().removeIf(name -> !groups.consumers().find(name).hasMembers());
+        groups.consumers().all().forEach(this::update);
+    }
+
+    Sample sample(ConsumerGroup group) {
+        if (!group.hasMembers()) {
+            return new Sample(0, Map.of());
+        }
+        Watched watched = update(group);
+        Map<String, List<Stall>> stalls = new HashMap<>();
+        watched.queues.forEach(
+                (queue, since) ->
+                        stalls.computeIfAbsent(queue.topic, it -> new ArrayList<>())
+                                .add(
+                                        new Stall(
+                                                queue.queueId,
+                                                since.queueOffset,
+                                                millisSince(since.nanos))));
+        return new Sample(millisSince(watched.connectedNanos), stalls);
+    }
+
+    private long millisSince(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - nanos);
+    }
+
+    private Watched update(ConsumerGroup group) {
+        return byGroup.compute(
+                group.name(),
+                (name, before) ->
+                        next(
+                                group,
+                                before == null ? new Watched(clock.nanoTime(), Map.of()) : before));
+    }
+
+    private Watched next(ConsumerGroup group, Watched before) {
+        Map<QueueKey, Since> queues = new LinkedHashMap<>();
+        long now = clock.nanoTime();
+        for (String topic : group.subscriptions().keySet()) {
+            int queueCount = readableQueues(group, topic);
+            for (int queueId = 0; queueId < queueCount; queueId++) {
+                var at = QueueStanding.of(offsets, store, group.name(), topic, queueId);
+                // A pull consumer without offsets here may keep them elsewhere.
+                boolean commits =
+                        at.hasOffset() || group.consumeType() == ConsumeType.CONSUME_PASSIVELY;
+                if (commits && at.next() < at.end()) {
+                    var queue = new QueueKey(topic, queueId);
+                    Since since = before.queues.get(queue);
+                    boolean hasMoved = since == null || since.queueOffset != at.next();
+                    queues.put(queue, hasMoved ? new Since(at.next(), now) : since);
+                }
+            }
+        }
+        return new Watched(before.connectedNanos, queues);
+    }
+
+    /** The time in which a group may not read is no stall, or it would seem stuck when it resumes. */
+    private int readableQueues(ConsumerGroup group, String topic) {
+        SubscriptionGroupConfig config = groups.configs().findOrNull(group.name());
+        boolean mayRead =
+                config != null
+                        && config.consumeEnable()
+                        && !groups.configs().isReadForbidden(group.name(), topic);
+        return !mayRead || group.isBroadcasting()
+                ? 0
+                : topics.find(topic)
+                        .filter(TopicConfig::isReadable)
+                        .map(TopicConfig::readQueueNums)
+                        .orElse(0);
+    }
+}

@@ -1,0 +1,137 @@
+package io.apogeemq.client.admin;
+
+import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
+import io.apogeemq.remoting.protocol.admin.GetConsumerRunningInfoRequestHeader;
+import io.apogeemq.remoting.protocol.group.GetConsumerConnectionListRequestHeader;
+import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
+import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
+import io.apogeemq.remoting.protocol.inspect.GroupInspection;
+import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
+import io.apogeemq.remoting.protocol.namesrv.TopicList;
+import io.apogeemq.remoting.protocol.route.BrokerData;
+import io.apogeemq.remoting.protocol.route.GetRouteInfoRequestHeader;
+import io.apogeemq.remoting.protocol.route.TopicRouteData;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Questions for a diagnosis. Each goes to one server, so that the caller can ask all at once and
+ * compare their answers. None changes anything.
+ *
+ * <p>Threads and errors: see {@link AdminClient}.
+ */
+public final class Inspections {
+    private final AdminCalls calls;
+
+    /** @param timeout of each request */
+    public Inspections(ClientConnections connections, Duration timeout) {
+        this.calls = new AdminCalls(connections, timeout);
+    }
+
+    /** The brokers that one NameServer knows, sorted by name and id. */
+    public List<BrokerNode> brokersAt(String nameServer) {
+        byte[] body =
+                ask(
+                        "the list of brokers",
+                        nameServer,
+                        RequestCode.GET_BROKER_CLUSTER_INFO,
+                        CommandHeader.EMPTY);
+        List<BrokerNode> brokers = new ArrayList<>();
+        for (BrokerData broker :
+                new TreeMap<>(ClusterInfo.fromJson(body).brokerAddrTable()).values()) {
+            broker.brokerAddrs()
+                    .forEach(
+                            (id, address) ->
+                                    brokers.add(
+                                            new BrokerNode(
+                                                    broker.cluster(),
+                                                    broker.brokerName(),
+                                                    id,
+                                                    address)));
+        }
+        return List.copyOf(brokers);
+    }
+
+    /** The topics that one NameServer knows. */
+    public Set<String> topicsAt(String nameServer) {
+        byte[] body =
+                ask(
+                        "the list of topics",
+                        nameServer,
+                        RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER,
+                        CommandHeader.EMPTY);
+        return Set.copyOf(TopicList.fromJson(body).topicList());
+    }
+
+    /** The route of a topic at one NameServer; empty if it knows none. */
+    public Optional<TopicRouteData> routeAt(String nameServer, String topic) {
+        try {
+            return Optional.of(
+                    TopicRouteData.fromJson(
+                            ask(
+                                    "the route of topic '" + topic + "'",
+                                    nameServer,
+                                    RequestCode.GET_ROUTEINFO_BY_TOPIC,
+                                    new GetRouteInfoRequestHeader(topic, true, "", false))));
+        } catch (BrokerRefusedException e) {
+            if (e.code() == ResponseCode.TOPIC_NOT_EXIST) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** The groups of a broker that are in trouble. RocketMQ's brokers refuse this. */
+    public BrokerInspection broker(String brokerAddress) {
+        return BrokerInspection.fromJson(
+                ask(
+                        "the inspection of the broker",
+                        brokerAddress,
+                        RequestCode.INSPECT_BROKER,
+                        CommandHeader.EMPTY));
+    }
+
+    /** What holds a group back on one broker. RocketMQ's brokers refuse this. */
+    public GroupInspection group(String brokerAddress, String group) {
+        return GroupInspection.fromJson(
+                ask(
+                        "the inspection of group '" + group + "'",
+                        brokerAddress,
+                        RequestCode.INSPECT_GROUP,
+                        new GetConsumerConnectionListRequestHeader(group)));
+    }
+
+    /** All groups with their pauses. A RocketMQ broker that is asked for a single group creates it. */
+    public SubscriptionGroupTable groupTable(String brokerAddress) {
+        return SubscriptionGroupTable.fromJson(
+                ask(
+                        "the list of groups",
+                        brokerAddress,
+                        RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG,
+                        CommandHeader.EMPTY));
+    }
+
+    /** What a member says about itself, relayed by a broker to which it is connected. */
+    public ConsumerRunningInfo member(String brokerAddress, String group, String clientId) {
+        return ConsumerRunningInfo.fromJson(
+                ask(
+                        "the state of client '" + clientId + "'",
+                        brokerAddress,
+                        RequestCode.GET_CONSUMER_RUNNING_INFO,
+                        new GetConsumerRunningInfoRequestHeader(group, clientId, false)));
+    }
+
+    private byte[] ask(String what, String address, int code, CommandHeader header) {
+        return calls.ask(what, address, RemotingCommand.request(code, header)).body();
+    }
+}

@@ -1,0 +1,206 @@
+package io.apogeemq.remoting.protocol.inspect;
+
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
+import java.util.List;
+
+/**
+ * Body of the reply to INSPECT_GROUP (30085): what only the broker knows about a group. The request
+ * has the header of GET_CONSUMER_CONNECTION_LIST. Immutable.
+ *
+ * @param members one for each connection, so a client id may repeat
+ * @param connectedMillis how long the group has had members, at least
+ * @param topics those that it subscribes to or has offsets in, if this broker has them
+ * @param isQuotaUsedUp whether a pull would have to wait for the group's quota now
+ */
+public record GroupInspection(
+        List<Member> members,
+        long connectedMillis,
+        List<Lock> locks,
+        List<Topic> topics,
+        boolean isQuotaUsedUp,
+        int brokerPermission)
+        implements JsonBody {
+
+    /** @param silentMillis since its last heartbeat */
+    public record Member(
+            String clientId,
+            String address,
+            boolean isBroadcasting,
+            long silentMillis,
+            List<SubscriptionData> subscriptions)
+            implements JsonBody {
+        public Member {
+            subscriptions = List.copyOf(subscriptions);
+        }
+
+        static Member read(JsonObject in) {
+            return new Member(
+                    in.requireString("clientId"),
+                    in.requireString("address"),
+                    in.booleanOr("broadcasting", false),
+                    in.requireLong("silentMillis"),
+                    in.arrayOrEmpty("subscriptions").toObjects(SubscriptionData::read));
+        }
+
+        @Override
+        public void write(JsonOut out) {
+            out.beginObject()
+                    .member("clientId", clientId)
+                    .member("address", address)
+                    .member("broadcasting", isBroadcasting)
+                    .member("silentMillis", silentMillis)
+                    .objects("subscriptions", subscriptions)
+                    .endObject();
+        }
+    }
+
+    /** @param leftMillis until it expires, unless it is renewed */
+    public record Lock(String topic, int queueId, String clientId, long leftMillis)
+            implements JsonBody {
+        static Lock read(JsonObject in) {
+            return new Lock(
+                    in.requireString("topic"),
+                    in.requireInt("queueId"),
+                    in.requireString("clientId"),
+                    in.requireLong("leftMillis"));
+        }
+
+        @Override
+        public void write(JsonOut out) {
+            out.beginObject()
+                    .member("topic", topic)
+                    .member("queueId", queueId)
+                    .member("clientId", clientId)
+                    .member("leftMillis", leftMillis)
+                    .endObject();
+        }
+    }
+
+    /**
+     * @param queuesInUse readQueueNums would have to be this for the group to get all messages
+     * @param deliveredInDay messages that the group got in the last 24 hours
+     * @param stalls the queues in which messages wait
+     */
+    public record Topic(
+            String name,
+            boolean isPaused,
+            int queuesInUse,
+            long deliveredInDay,
+            FilterTrial filter,
+            List<Stall> stalls)
+            implements JsonBody {
+        public Topic {
+            stalls = List.copyOf(stalls);
+        }
+
+        static Topic read(JsonObject in) {
+            return new Topic(
+                    in.requireString("name"),
+                    in.booleanOr("paused", false),
+                    in.requireInt("queuesInUse"),
+                    in.requireLong("deliveredInDay"),
+                    FilterTrial.read(in.requireObject("filter")),
+                    in.arrayOrEmpty("stalls").toObjects(Stall::read));
+        }
+
+        @Override
+        public void write(JsonOut out) {
+            out.beginObject()
+                    .member("name", name)
+                    .member("paused", isPaused)
+                    .member("queuesInUse", queuesInUse)
+                    .member("deliveredInDay", deliveredInDay)
+                    .member("filter", filter)
+                    .objects("stalls", stalls)
+                    .endObject();
+        }
+    }
+
+    /**
+     * The group's filter, tried on the newest messages until the first match.
+     *
+     * @param skipped messages that did not match
+     * @param tags some of their tags, if none matched
+     */
+    public record FilterTrial(boolean hasMatched, long skipped, List<String> tags)
+            implements JsonBody {
+        /** There is no filter, or nothing to try it on. */
+        public static final FilterTrial NONE = new FilterTrial(false, 0, List.of());
+
+        public FilterTrial {
+            tags = List.copyOf(tags);
+        }
+
+        static FilterTrial read(JsonObject in) {
+            return new FilterTrial(
+                    in.booleanOr("matched", false),
+                    in.requireLong("skipped"),
+                    in.arrayOrEmpty("tags").toStrings());
+        }
+
+        @Override
+        public void write(JsonOut out) {
+            out.beginObject()
+                    .member("matched", hasMatched)
+                    .member("skipped", skipped)
+                    .strings("tags", tags)
+                    .endObject();
+        }
+    }
+
+    /**
+     * A queue in which messages wait for a connected group.
+     *
+     * @param millis the group has been at this offset for at least so long
+     */
+    public record Stall(int queueId, long queueOffset, long millis) implements JsonBody {
+        static Stall read(JsonObject in) {
+            return new Stall(
+                    in.requireInt("queueId"),
+                    in.requireLong("queueOffset"),
+                    in.requireLong("millis"));
+        }
+
+        @Override
+        public void write(JsonOut out) {
+            out.beginObject()
+                    .member("queueId", queueId)
+                    .member("queueOffset", queueOffset)
+                    .member("millis", millis)
+                    .endObject();
+        }
+    }
+
+    public GroupInspection {
+        members = List.copyOf(members);
+        locks = List.copyOf(locks);
+        topics = List.copyOf(topics);
+    }
+
+    public static GroupInspection fromJson(byte[] body) {
+        JsonObject in = WireJson.object(body);
+        return new GroupInspection(
+                in.arrayOrEmpty("members").toObjects(Member::read),
+                in.requireLong("connectedMillis"),
+                in.arrayOrEmpty("locks").toObjects(Lock::read),
+                in.arrayOrEmpty("topics").toObjects(Topic::read),
+                in.booleanOr("quotaUsedUp", false),
+                in.requireInt("brokerPermission"));
+    }
+
+    @Override
+    public void write(JsonOut out) {
+        out.beginObject()
+                .objects("members", members)
+                .member("connectedMillis", connectedMillis)
+                .objects("locks", locks)
+                .objects("topics", topics)
+                .member("quotaUsedUp", isQuotaUsedUp)
+                .member("brokerPermission", brokerPermission)
+                .endObject();
+    }
+}
