@@ -1,50 +1,44 @@
 package io.apogeemq.admin.doctor;
 
-import io.apogeemq.admin.finding.About;
-import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Diagnosis;
-import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
-import io.apogeemq.admin.finding.Kind;
-import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.client.admin.AdminClient;
-import io.apogeemq.client.admin.BrokerNode;
-import java.time.Duration;
+import io.apogeemq.client.connection.ClientConnections;
 import java.util.List;
 
-/** Examines a cluster. Threads: safe for any thread but io threads. Errors become findings. */
+/**
+ * Examines a cluster. The number of requests depends on the servers alone, not on topics or groups.
+ *
+ * <p>Threads: safe for any thread but io threads; {@link #examine} waits for the servers.
+ *
+ * <p>Errors: a server that fails becomes a finding, or a check that was not made.
+ */
 public final class Doctor {
-    private final AdminClient admin;
+    private static final List<Check> CHECKS =
+            List.of(
+                    new UnreachableServers(),
+                    new DisagreeingNameServers(),
+                    new MissingMasters(),
+                    new RefusedSends(),
+                    new SlavesOutOfSync(),
+                    new UnlikeSettings(),
+                    new ClockSkew(),
+                    new DiskSpace(),
+                    new ExpiringMessages(),
+                    new GrowingDeadLetters(),
+                    new OldTransactions());
 
+    private final ClientConnections connections;
+
+    /** Uses the connections of the client, with a timeout of its own. */
     public Doctor(AdminClient admin) {
-        this.admin = AdminClient.over(admin.connections(), Duration.ofSeconds(3));
+        this.connections = admin.connections();
     }
 
     public Diagnosis examine() {
-        String nameServers = admin.connections().nameServers().addresses();
+        ClusterFacts cluster = new ClusterSurvey(connections).gather();
         Findings findings = new Findings();
-        Asked<List<BrokerNode>> brokers = Asked.of(nameServers, admin.cluster()::brokers);
-        if (brokers.answer().isEmpty()) {
-            findings.add(
-                    Finding.of(
-                                    Kind.NAMESERVER_UNREACHABLE,
-                                    Severity.CRITICAL,
-                                    About.nameServer(nameServers))
-                            .text("problem", brokers.problem()));
-        }
-        for (BrokerNode broker : brokers.answer().orElse(List.of())) {
-            var status =
-                    Asked.of(
-                            broker.address(), () -> admin.cluster().brokerStatus(broker.address()));
-            if (status.isSilent()) {
-                findings.add(
-                        Finding.of(
-                                        Kind.BROKER_UNREACHABLE,
-                                        Severity.CRITICAL,
-                                        About.broker(broker.brokerName(), broker.address()))
-                                .text("problem", status.problem()));
-            }
-        }
-        return findings.diagnosis(nameServers);
+        CHECKS.forEach(check -> check.run(cluster, findings));
+        return findings.diagnosis(connections.nameServers().addresses());
     }
 }

@@ -6,38 +6,75 @@ import io.apogeemq.admin.finding.Diagnosis;
 import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.Inspections;
+import io.apogeemq.client.connection.ClientConnections;
 import java.time.Duration;
+import java.util.List;
 
-/** Examines a group. Threads: safe for any thread but io threads. Errors become findings. */
+/**
+ * Says why a consumer group does not progress.
+ *
+ * <p>Threads: safe for any thread but io threads; {@link #explain} waits for the servers.
+ *
+ * <p>Errors: a server that fails becomes a finding, or a check that was not made.
+ */
 public final class ConsumerExplainer {
-    private final AdminClient admin;
+    /** Longer than a long poll and a commit together, after which an offset moves even under a filter. */
+    public static final Duration DEFAULT_PATIENCE = Duration.ofSeconds(30);
 
+    private static final List<Check> CHECKS =
+            List.of(
+                    new UnreachableBrokers(),
+                    new NoMember(),
+                    new Paused(),
+                    new DisabledConsumption(),
+                    new DuplicateClientIds(),
+                    new DifferentSubscriptions(),
+                    new UnreadableTopics(),
+                    new UnreadableQueues(),
+                    new LockedQueues(),
+                    new BlockedQueues(),
+                    new FilterMatchesNothing(),
+                    new OverQuota(),
+                    new QueuesNotPulled(),
+                    new TooSlow(),
+                    new IdleMembers());
+
+    private final ClientConnections connections;
+    private final Duration patience;
+
+    /** Uses the connections of the client, with a timeout of its own. */
     public ConsumerExplainer(AdminClient admin) {
-        this.admin = AdminClient.over(admin.connections(), Duration.ofSeconds(3));
+        this(admin, DEFAULT_PATIENCE);
+    }
+
+    /** @param patience how long a message may wait, or an offset stand still, before it counts */
+    public ConsumerExplainer(AdminClient admin, Duration patience) {
+        this.connections = admin.connections();
+        this.patience = patience;
     }
 
     public Diagnosis explain(String group) {
-        String nameServers = admin.connections().nameServers().addresses();
         Findings findings = new Findings();
-        Asked.of(
-                        nameServers,
-                        () ->
-                                admin.groups().members(group).isPresent()
-                                        ? -1
-                                        : admin.backlog().ofGroup(group).total().behind())
-                .neededFor(Kind.NO_MEMBER, findings)
-                .filter(behind -> behind >= 0)
-                .ifPresent(
-                        behind ->
-                                findings.add(
-                                        Finding.of(
-                                                        Kind.NO_MEMBER,
-                                                        Severity.CRITICAL,
-                                                        About.group(group))
-                                                .count("behind", behind)
-                                                .command("consumerProgress", "-g", group)));
-        return findings.diagnosis(nameServers);
+        Registry registry =
+                Registry.ask(
+                        new Inspections(connections, Asked.TIMEOUT),
+                        connections.nameServers().addressList());
+        if (registry.reachable().isEmpty()) {
+            registry.reportUnreachable(findings);
+        } else if (registry.brokers().isEmpty()) {
+            findings.add(
+                    Finding.of(Kind.NO_BROKER, Severity.CRITICAL, About.CLUSTER)
+                            .names("nameServers", registry.reachable()));
+        } else if (group.isBlank()) { // a broker would take it for all groups
+            findings.add(NoMember.unknown(group));
+        } else {
+            GroupFacts facts = new GroupSurvey(connections, group, patience).gather(registry);
+            CHECKS.forEach(check -> check.run(facts, findings));
+        }
+        return findings.diagnosis(connections.nameServers().addresses());
     }
 }

@@ -6,7 +6,7 @@ import io.apogeemq.remoting.json.JsonOut;
 /**
  * What a finding concerns, for links. A part that does not apply is empty.
  *
- * @param address of a broker if there is a broker name, else of a NameServer
+ * @param address of a broker if there is a broker name, else of a NameServer or a controller
  */
 public record About(String group, String topic, String brokerName, String address)
         implements JsonBody {
@@ -20,7 +20,7 @@ public record About(String group, String topic, String brokerName, String addres
         return new About("", "", brokerName, address);
     }
 
-    public static About nameServer(String address) {
+    public static About server(String address) {
         return new About("", "", "", address);
     }
 

@@ -3,6 +3,7 @@ package io.apogeemq.admin.finding;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.code.ResponseCode;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,9 @@ import java.util.function.Supplier;
 
 /** What one server answered, or why there is no answer. Immutable. */
 public final class Asked<T> {
+    /** Of each request. A server that is slower is in trouble, or will be reported as unchecked. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(3);
+
     private static final int MAX_THREADS = 64;
 
     private final String server;
@@ -62,6 +66,7 @@ public final class Asked<T> {
         return isSilent() ? new Asked<>(server, null, failure) : of(server, question);
     }
 
+    /** A part of the answer. */
     public <N> Asked<N> map(Function<T, N> part) {
         return new Asked<>(server, value == null ? null : part.apply(value), failure);
     }
@@ -83,6 +88,15 @@ public final class Asked<T> {
                     server);
         }
         return answer();
+    }
+
+    /** A part of the answer that a check needs, and that some servers leave out. */
+    public <N> Optional<N> neededFor(Kind check, Findings findings, Function<T, Optional<N>> part) {
+        Optional<N> found = neededFor(check, findings).flatMap(part);
+        if (value != null && found.isEmpty()) {
+            findings.unchecked(check, Unchecked.Reason.NOT_SUPPORTED, server);
+        }
+        return found;
     }
 
     /** Whether nothing came back, not even a refusal. */

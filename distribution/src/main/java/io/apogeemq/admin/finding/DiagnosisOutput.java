@@ -34,6 +34,7 @@ public final class DiagnosisOutput {
 
     public void answer(Diagnosis diagnosis) {
         call.answer(diagnosis.json(language), out -> print(out, diagnosis));
+        call.exitWith(diagnosis.verdict().exitCode());
     }
 
     private void print(PrintStream out, Diagnosis diagnosis) {

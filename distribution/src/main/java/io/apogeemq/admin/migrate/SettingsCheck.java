@@ -2,13 +2,10 @@ package io.apogeemq.admin.migrate;
 
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.UsageProblem;
-import io.apogeemq.broker.config.BrokerConfigKeys;
-import io.apogeemq.common.config.ConfigKey;
-import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.admin.cluster.SettingValue;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -85,7 +82,9 @@ final class SettingsCheck {
             String absent = FEATURES.contains(key) ? "false" : null;
             String before = master.getOrDefault(key, absent);
             String after = slave.getOrDefault(key, absent);
-            if (before != null && after != null && !value(key, before).equals(value(key, after))) {
+            if (before != null
+                    && after != null
+                    && !SettingValue.of(key, before).equals(SettingValue.of(key, after))) {
                 differing.put(key, before);
                 String verdict = accepted.contains(key) ? "accepted" : "differs";
                 progress.say(
@@ -106,22 +105,5 @@ final class SettingsCheck {
                             + String.join(",", differing.keySet()));
         }
         progress.say("  ok: settings");
-    }
-
-    /** Makes 4m equal to 4194304. What our broker would refuse is compared as text. */
-    private static Object value(String name, String text) {
-        ConfigKey key = BrokerConfigKeys.SCHEMA.key(name).orElse(null);
-        if (key == null || !key.hasEffect() || key.problemWith(text).isPresent()) {
-            return text;
-        }
-        ConfigValues values =
-                BrokerConfigKeys.SCHEMA.resolver().words(List.of(name + '=' + text)).resolve();
-        return switch (key.type()) {
-            case BYTES -> values.bytes(key);
-            case DURATION -> values.duration(key);
-            case INT -> values.intOf(key);
-            case BOOL, ENUM -> text.toLowerCase(Locale.ROOT);
-            default -> text;
-        };
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.apogeemq.e2e.ApacheServers;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.Servers;
+import io.apogeemq.e2e.diagnosis.ApacheClusterChecks;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,11 @@ class OurClientOnApacheIT extends OurClientScenarios {
     @Test
     void mqadminShowsAndMovesABacklogButNeverInADryRun() {
         BacklogIT.checkOurToolOnApache(servers);
+    }
+
+    @Test
+    void doctorAndExplainerDoWhatTheyCanAndNameTheRest() {
+        ApacheClusterChecks.run(servers.nameServers());
     }
 
     private static void assumeBrokerCanRestart() {

@@ -60,7 +60,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** A NameServer and the members of one broker name, all in this process. */
-final class BrokerGroup implements AutoCloseable {
+public final class BrokerGroup implements AutoCloseable {
     static final int LOG_FILE_BYTES = 1 << 20;
 
     private final Path directory;
@@ -75,7 +75,7 @@ final class BrokerGroup implements AutoCloseable {
     private String controllers;
     private Machine machine = Machine.of(loops);
 
-    BrokerGroup(Path directory) {
+    public BrokerGroup(Path directory) {
         this.directory = directory;
         Map<String, String> settings = Map.of("bindAddress", "127.0.0.1", "listenPort", "0");
         this.namesrv =
@@ -83,24 +83,24 @@ final class BrokerGroup implements AutoCloseable {
         namesrv.start();
     }
 
-    String nameServers() {
+    public String nameServers() {
         return "127.0.0.1:" + namesrv.port();
     }
 
     /** Starts a member with its files in a folder. */
-    BrokerServer start(String folder, String... settings) {
+    public BrokerServer start(String folder, String... settings) {
         BrokerServer broker = new BrokerServer(config(folder, settings), machine, disk(folder));
         members.put(folder, broker);
         broker.start();
         return broker;
     }
 
-    FillingDisk disk(String folder) {
+    public FillingDisk disk(String folder) {
         return disks.computeIfAbsent(folder, it -> new FillingDisk());
     }
 
     /** Members that start from now on find this time on their clock. */
-    void setTime(long millis) {
+    public void setTime(long millis) {
         machine = new ShiftedMachine(Machine.of(loops), millis - System.currentTimeMillis());
     }
 
@@ -140,16 +140,16 @@ final class BrokerGroup implements AutoCloseable {
                 with(options, "migrate", "-f", from, "-t", to));
     }
 
-    BrokerServer startMaster(String folder, String... settings) {
+    public BrokerServer startMaster(String folder, String... settings) {
         return start(folder, with(settings, "brokerRole=SYNC_MASTER"));
     }
 
-    BrokerServer startSlave(String folder, int id, String... settings) {
+    public BrokerServer startSlave(String folder, int id, String... settings) {
         return start(folder, with(settings, "brokerRole=SLAVE", "brokerId=" + id));
     }
 
     /** Starts a member whose role the controller decides. */
-    BrokerServer startElected(String folder, String... settings) {
+    public BrokerServer startElected(String folder, String... settings) {
         return start(
                 folder,
                 with(
@@ -159,7 +159,7 @@ final class BrokerGroup implements AutoCloseable {
     }
 
     /** Address of the only controller, which is started on first use. */
-    String controllerAddress() {
+    public String controllerAddress() {
         if (controller == null) {
             String address = controllers == null ? "127.0.0.1:" + TestPorts.next() : controllers;
             int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
@@ -207,10 +207,14 @@ final class BrokerGroup implements AutoCloseable {
                 answer -> StoreHistoryHeader.read(answer.fields()).confirmedOffset());
     }
 
-    /** Stops the controller and then all members, so that none of them leaves the in-sync set. */
-    void stopAll() {
+    public void stopController() {
         controller.close();
         controller = null;
+    }
+
+    /** Stops the controller and then all members, so that none of them leaves the in-sync set. */
+    void stopAll() {
+        stopController();
         List.copyOf(members.keySet()).forEach(this::stop);
     }
 
@@ -222,19 +226,19 @@ final class BrokerGroup implements AutoCloseable {
         return members.get(folder);
     }
 
-    void stop(String folder) {
+    public void stop(String folder) {
         members.remove(folder).close();
     }
 
     /** Runs a command of mqadmin that must succeed, and returns its output. */
-    String admin(String... words) {
+    public String admin(String... words) {
         CommandLineRun run = CommandLineRun.in(Map.of("NAMESRV_ADDR", nameServers()), words);
         assertEquals(0, run.exitCode(), run::toString);
         return run.out();
     }
 
     /** A producer of the group "T". */
-    TransactionProducer transactions(TransactionChecker checker) {
+    public TransactionProducer transactions(TransactionChecker checker) {
         return TransactionProducer.builder()
                 .sending(Producer.builder().nameServers(nameServers()).group("T"))
                 .checker(checker)
@@ -251,7 +255,7 @@ final class BrokerGroup implements AutoCloseable {
     }
 
     /** Waits until the controller could elect the only slave of this master. */
-    void awaitSuccessor(BrokerServer master) {
+    public void awaitSuccessor(BrokerServer master) {
         awaitMaster(master, 1);
         await().atMost(Duration.ofSeconds(60))
                 .until(
@@ -260,7 +264,7 @@ final class BrokerGroup implements AutoCloseable {
                                         .contains("#SyncStateSetNums\t2"));
     }
 
-    void awaitMaster(BrokerServer broker, int slaves) {
+    public void awaitMaster(BrokerServer broker, int slaves) {
         await().atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
                 .until(
@@ -355,7 +359,7 @@ final class BrokerGroup implements AutoCloseable {
     }
 
     /** Ids of the queues of "Orders" that a client gets; empty if the request is refused. */
-    Optional<List<Integer>> lock(BrokerServer broker, String clientId, int... queueIds) {
+    public Optional<List<Integer>> lock(BrokerServer broker, String clientId, int... queueIds) {
         return call(
                 broker,
                 lockRequest(RequestCode.LOCK_BATCH_MQ, clientId, queueIds),
@@ -369,7 +373,7 @@ final class BrokerGroup implements AutoCloseable {
                                 .map(held -> held.stream().map(MessageQueue::queueId).toList()));
     }
 
-    void unlock(BrokerServer broker, String clientId, int... queueIds) {
+    public void unlock(BrokerServer broker, String clientId, int... queueIds) {
         call(
                 broker,
                 lockRequest(RequestCode.UNLOCK_BATCH_MQ, clientId, queueIds),

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Real files on a disk that is as full as a test says, whatever the broker deletes. */
-final class FillingDisk extends ForwardingFiles {
+public final class FillingDisk extends ForwardingFiles {
     private static final long PERCENT_BYTES = 1L << 30;
 
     private final AtomicLong measurements = new AtomicLong();
@@ -19,7 +19,7 @@ final class FillingDisk extends ForwardingFiles {
         super(StoreFiles.onDisk());
     }
 
-    void fillTo(int percent) {
+    public void fillTo(int percent) {
         usedPercent = percent;
     }
 

@@ -1,0 +1,33 @@
+package io.apogeemq.admin.doctor;
+
+import io.apogeemq.admin.finding.About;
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
+import io.apogeemq.remoting.protocol.replica.HaStatus;
+import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
+import java.util.Map;
+import java.util.Optional;
+
+/** What one broker answered. Slaves are not asked for transactions, but all for the rest. Immutable. */
+record BrokerFacts(
+        BrokerNode node,
+        Asked<StatusRows> status,
+        Asked<Map<String, String>> settings,
+        Asked<HaStatus> replication,
+        Optional<Asked<OpenTransactionList>> transactions,
+        Asked<BrokerInspection> inspection) {
+
+    About about() {
+        return About.broker(node.brokerName(), node.address());
+    }
+
+    /** Empty if the broker has no such setting, or did not answer. */
+    String setting(String name) {
+        return settings.answer().map(all -> all.get(name)).orElse("");
+    }
+
+    boolean isElected() {
+        return Boolean.parseBoolean(setting("enableControllerMode"));
+    }
+}

@@ -1,0 +1,82 @@
+package io.apogeemq.admin.doctor;
+
+import io.apogeemq.admin.finding.About;
+import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.finding.Findings;
+import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.finding.Severity;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Clocks that are off against the median of all brokers and this machine. Only what the time of the
+ * request and the rounding can't explain counts, so a slow answer is no skew.
+ */
+final class ClockSkew implements Check {
+    private static final long TOLERANCE_MILLIS = 3_000;
+    private static final long ROUNDING_MILLIS = 1_000;
+
+    /** A clock is ahead of this machine's by something between the two. */
+    private record Offset(long least, long most) {
+        static final Offset HERE = new Offset(0, 0);
+
+        long middle() {
+            return least + (most - least) / 2;
+        }
+
+        boolean isFarFrom(Offset other) {
+            return Math.max(least - other.most, other.least - most) > TOLERANCE_MILLIS;
+        }
+    }
+
+    @Override
+    public void run(ClusterFacts cluster, Findings findings) {
+        Map<About, Offset> offsets = new LinkedHashMap<>();
+        for (BrokerFacts broker : cluster.brokers()) {
+            broker.status()
+                    .neededFor(Kind.CLOCK_SKEW, findings, ClockSkew::offset)
+                    .ifPresent(offset -> offsets.put(broker.about(), offset));
+        }
+        Offset median = median(offsets.values());
+        offsets.forEach(
+                (about, offset) -> {
+                    if (offset.isFarFrom(median)) {
+                        long skew = offset.middle() - median.middle();
+                        findings.add(
+                                Finding.of(Kind.CLOCK_SKEW, Severity.WARNING, about)
+                                        .variant(skew > 0 ? "ahead" : "behind")
+                                        .millis("skewMillis", Math.abs(skew)));
+                    }
+                });
+        if (Offset.HERE.isFarFrom(median)) {
+            findings.add(
+                    Finding.of(Kind.CLOCK_SKEW, Severity.WARNING, About.CLUSTER)
+                            .variant("here")
+                            .millis("skewMillis", Math.abs(median.middle())));
+        }
+    }
+
+    private static Optional<Offset> offset(StatusRows status) {
+        return status.clockMillis()
+                .map(
+                        time ->
+                                new Offset(
+                                        time - status.answeredMillis(),
+                                        time - status.askedMillis() + ROUNDING_MILLIS));
+    }
+
+    /** Of two in the middle, the one that is nearer to this machine. */
+    private static Offset median(Collection<Offset> brokers) {
+        List<Offset> all = new ArrayList<>(brokers);
+        all.add(Offset.HERE);
+        all.sort(Comparator.comparingLong(Offset::middle));
+        Offset lower = all.get((all.size() - 1) / 2);
+        Offset upper = all.get(all.size() / 2);
+        return Math.abs(lower.middle()) <= Math.abs(upper.middle()) ? lower : upper;
+    }
+}

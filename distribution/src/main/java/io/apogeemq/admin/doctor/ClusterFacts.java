@@ -1,0 +1,47 @@
+package io.apogeemq.admin.doctor;
+
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.finding.Registry;
+import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
+import io.apogeemq.remoting.protocol.controller.SyncStateData;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * What the servers of a cluster answered. Immutable.
+ *
+ * @param topics of each NameServer, if several answer
+ * @param brokers sorted by name and id
+ */
+record ClusterFacts(
+        Registry registry,
+        List<Asked<Set<String>>> topics,
+        List<BrokerFacts> brokers,
+        List<ControllerFacts> controllers) {
+
+    /**
+     * One group of controllers.
+     *
+     * @param members what each of them knows about its leader
+     * @param elections the broker names that it looks after
+     */
+    record ControllerFacts(
+            List<Asked<ControllerMetadataResponseHeader>> members,
+            Asked<SyncStateData> elections) {}
+
+    /** The members of each broker name, the master first. */
+    Collection<List<BrokerFacts>> byName() {
+        return brokers.stream()
+                .collect(
+                        Collectors.groupingBy(
+                                it -> it.node().brokerName(), TreeMap::new, Collectors.toList()))
+                .values();
+    }
+
+    List<BrokerFacts> masters() {
+        return brokers.stream().filter(it -> it.node().isMaster()).toList();
+    }
+}

@@ -1,0 +1,37 @@
+package io.apogeemq.admin.doctor;
+
+import io.apogeemq.admin.finding.About;
+import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.finding.Findings;
+import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.finding.Severity;
+import java.util.List;
+
+/** A cluster without brokers, and broker names of which only slaves are left. */
+final class MissingMasters implements Check {
+    @Override
+    public void run(ClusterFacts cluster, Findings findings) {
+        if (cluster.brokers().isEmpty() && !cluster.registry().reachable().isEmpty()) {
+            findings.add(
+                    Finding.of(Kind.NO_BROKER, Severity.CRITICAL, About.CLUSTER)
+                            .names("nameServers", cluster.registry().reachable()));
+        }
+        for (List<BrokerFacts> members : cluster.byName()) {
+            BrokerFacts first = members.get(0);
+            if (first.node().isMaster()) {
+                continue;
+            }
+            String name = first.node().brokerName();
+            Finding.Builder finding =
+                    Finding.of(Kind.NO_MASTER, Severity.CRITICAL, first.about())
+                            .names(
+                                    "slaves",
+                                    members.stream().map(it -> it.node().address()).toList());
+            if (first.isElected()) {
+                String controller = first.setting("controllerAddr").split("[;,]", -1)[0].strip();
+                finding.variant("elected").command("getSyncStateSet", "-a", controller, "-b", name);
+            }
+            findings.add(finding);
+        }
+    }
+}

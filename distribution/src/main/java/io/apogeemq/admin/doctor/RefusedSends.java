@@ -1,0 +1,43 @@
+package io.apogeemq.admin.doctor;
+
+import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.finding.Findings;
+import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.remoting.protocol.replica.HaStatus;
+import io.apogeemq.store.append.RefusalReason;
+import java.util.Optional;
+
+/** Masters that say that they take no messages. A disk above its limit has a finding of its own. */
+final class RefusedSends implements Check {
+    private static final String STORE_REFUSES = "takes no messages: ";
+    private static final String TOO_FEW_COPIES = "refusing messages: ";
+
+    @Override
+    public void run(ClusterFacts cluster, Findings findings) {
+        for (BrokerFacts master : cluster.masters()) {
+            String address = master.node().address();
+            String store =
+                    master.status()
+                            .neededFor(
+                                    Kind.SENDS_REFUSED,
+                                    findings,
+                                    it -> Optional.ofNullable(it.rows().get("apogee.storeState")))
+                            .orElse("");
+            String copies = master.replication().answer().map(HaStatus::state).orElse("");
+            Finding.Builder finding =
+                    Finding.of(Kind.SENDS_REFUSED, Severity.CRITICAL, master.about());
+            if (store.startsWith(STORE_REFUSES)
+                    && !store.contains(RefusalReason.DISK_SPACE_LOW.name())) {
+                findings.add(
+                        finding.text("reason", store.substring(STORE_REFUSES.length()))
+                                .command("brokerStatus", "-b", address));
+            } else if (copies.startsWith(TOO_FEW_COPIES)) {
+                findings.add(
+                        finding.variant("copies")
+                                .text("minInSyncReplicas", master.setting("minInSyncReplicas"))
+                                .command("haStatus", "-b", address));
+            }
+        }
+    }
+}

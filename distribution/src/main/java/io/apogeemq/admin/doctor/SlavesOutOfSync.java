@@ -1,0 +1,139 @@
+package io.apogeemq.admin.doctor;
+
+import io.apogeemq.admin.finding.About;
+import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.finding.Findings;
+import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.remoting.protocol.controller.SyncStateData;
+import io.apogeemq.remoting.protocol.replica.HaStatus;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Slaves that are behind, disconnected or gone. A master that never had one is in order. */
+final class SlavesOutOfSync implements Check {
+    private static final Pattern LEFT = Pattern.compile("slave (\\S+) left: ");
+
+    @Override
+    public void run(ClusterFacts cluster, Findings findings) {
+        Set<String> reported = new HashSet<>(); // addresses of slaves
+        for (List<BrokerFacts> members : cluster.byName()) {
+            BrokerFacts master = members.get(0);
+            if (master.node().isMaster() && (members.size() > 1 || needsSlave(master))) {
+                master.replication()
+                        .neededFor(Kind.SLAVE_OUT_OF_SYNC, findings)
+                        .ifPresent(status -> compare(members, status, reported, findings));
+            } else if (master.node().isMaster() && !master.isElected()) {
+                master.replication()
+                        .answer()
+                        .ifPresent(status -> noteLeft(master, status, findings));
+            }
+        }
+        for (ClusterFacts.ControllerFacts controllers : cluster.controllers()) {
+            controllers
+                    .elections()
+                    .neededFor(Kind.SLAVE_OUT_OF_SYNC, findings)
+                    .ifPresent(
+                            it ->
+                                    unelectable(
+                                            it,
+                                            controllers.elections().server(),
+                                            reported,
+                                            findings));
+        }
+    }
+
+    private static boolean needsSlave(BrokerFacts master) {
+        return !master.isElected() && master.setting("brokerRole").equalsIgnoreCase("SYNC_MASTER");
+    }
+
+    private static void compare(
+            List<BrokerFacts> members, HaStatus status, Set<String> reported, Findings findings) {
+        BrokerFacts master = members.get(0);
+        for (HaStatus.Replica replica : status.replicas()) {
+            if (!replica.isInSync()) {
+                reported.add(replica.address());
+                findings.add(
+                        finding(master, Severity.WARNING)
+                                .text("slave", replica.address())
+                                .bytes("bytesBehind", replica.bytesBehind()));
+            }
+        }
+        List<BrokerFacts> slaves = members.subList(1, members.size());
+        if (slaves.size() > status.replicas().size()) {
+            disconnected(master, slaves, status, reported, findings);
+        } else if (status.replicas().isEmpty()) {
+            findings.add(finding(master, Severity.CRITICAL).variant("alone"));
+        }
+    }
+
+    /** RocketMQ's master knows a slave by the port that it connects from, so all are suspects. */
+    private static void disconnected(
+            BrokerFacts master,
+            List<BrokerFacts> slaves,
+            HaStatus status,
+            Set<String> reported,
+            Findings findings) {
+        List<String> suspects =
+                slaves.stream()
+                        .map(it -> it.node().address())
+                        .filter(
+                                address ->
+                                        status.replicas().stream()
+                                                .noneMatch(it -> it.address().equals(address)))
+                        .toList();
+        reported.addAll(suspects);
+        boolean failsSends = needsSlave(master) && status.replicas().isEmpty();
+        findings.add(
+                finding(master, failsSends ? Severity.CRITICAL : Severity.WARNING)
+                        .variant("disconnected")
+                        .count("count", slaves.size() - status.replicas().size())
+                        .names("slaves", suspects));
+    }
+
+    /** Nothing says whether it failed or was retired. */
+    private static void noteLeft(BrokerFacts master, HaStatus status, Findings findings) {
+        Matcher left = LEFT.matcher(status.lastChange());
+        if (status.replicas().isEmpty() && left.find()) {
+            findings.add(
+                    finding(master, Severity.NOTE).variant("left").text("slave", left.group(1)));
+        }
+    }
+
+    /** Only the controller remembers members that are down. */
+    private static void unelectable(
+            SyncStateData elections, String controller, Set<String> reported, Findings findings) {
+        elections
+                .replicasInfoTable()
+                .forEach(
+                        (name, group) ->
+                                Stream.concat(
+                                                group.notInSyncReplicas().stream(),
+                                                group.inSyncReplicas().stream()
+                                                        .filter(it -> !it.alive()))
+                                        .map(SyncStateData.Replica::brokerAddress)
+                                        .filter(reported::add)
+                                        .forEach(
+                                                address ->
+                                                        findings.add(
+                                                                member(
+                                                                        name,
+                                                                        address,
+                                                                        controller))));
+    }
+
+    private static Finding.Builder member(String name, String address, String controller) {
+        return Finding.of(Kind.SLAVE_OUT_OF_SYNC, Severity.WARNING, About.broker(name, address))
+                .variant("member")
+                .command("getSyncStateSet", "-a", controller, "-b", name);
+    }
+
+    private static Finding.Builder finding(BrokerFacts master, Severity severity) {
+        return Finding.of(Kind.SLAVE_OUT_OF_SYNC, severity, master.about())
+                .command("haStatus", "-b", master.node().address());
+    }
+}

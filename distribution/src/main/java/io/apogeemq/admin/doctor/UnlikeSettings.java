@@ -1,0 +1,98 @@
+package io.apogeemq.admin.doctor;
+
+import io.apogeemq.admin.cluster.SettingValue;
+import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.finding.Findings;
+import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.finding.Severity;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Members of one broker name that differ in what they keep, or in what they would do as master. */
+final class UnlikeSettings implements Check {
+    /** They can't simply be changed on a running broker. */
+    private static final List<String> FIXED =
+            List.of(
+                    "brokerClusterName",
+                    "enableControllerMode",
+                    "mappedFileSizeCommitLog",
+                    "messageDelayLevel",
+                    "messageIndexEnable");
+
+    private static final List<String> LIVE = List.of("fileReservedTime", "maxMessageSize");
+
+    /** These count only on a master, and a fixed slave usually differs in some. */
+    private static final List<String> FIXED_IF_ELECTED = List.of("controllerAddr", "flushDiskType");
+
+    private static final List<String> LIVE_IF_ELECTED =
+            List.of(
+                    "autoCreateSubscriptionGroup",
+                    "autoCreateTopicEnable",
+                    "enableAutoInSyncReplicas",
+                    "inSyncReplicas",
+                    "minInSyncReplicas",
+                    "rejectTransactionMessage",
+                    "timerMaxDelaySec",
+                    "transactionCheckMax");
+
+    @Override
+    public void run(ClusterFacts cluster, Findings findings) {
+        for (List<BrokerFacts> members : cluster.byName()) {
+            if (members.size() == 1) {
+                continue;
+            }
+            List<BrokerFacts> known =
+                    members.stream()
+                            .filter(
+                                    it ->
+                                            it.settings()
+                                                    .neededFor(Kind.UNLIKE_SETTINGS, findings)
+                                                    .isPresent())
+                            .toList();
+            for (int i = 1; i < known.size(); i++) {
+                compare(known.get(0), known.get(i), findings);
+            }
+        }
+    }
+
+    private static void compare(BrokerFacts first, BrokerFacts other, Findings findings) {
+        List<String> keys = new ArrayList<>(FIXED);
+        keys.addAll(LIVE);
+        if (first.isElected() && other.isElected()) {
+            keys.addAll(FIXED_IF_ELECTED);
+            keys.addAll(LIVE_IF_ELECTED);
+        }
+        for (String key : keys) {
+            String wanted = first.setting(key);
+            String value = other.setting(key);
+            if (differ(key, wanted, value)) {
+                Finding.Builder finding =
+                        Finding.of(Kind.UNLIKE_SETTINGS, Severity.WARNING, other.about())
+                                .text("key", key)
+                                .text("value", value)
+                                .text("other", first.node().address())
+                                .text("otherValue", wanted);
+                if (LIVE.contains(key) || LIVE_IF_ELECTED.contains(key)) {
+                    finding.command(
+                            "updateBrokerConfig",
+                            "-b",
+                            other.node().address(),
+                            "-k",
+                            key,
+                            "-v",
+                            wanted);
+                } else {
+                    finding.variant("fixed");
+                }
+                findings.add(finding);
+            }
+        }
+    }
+
+    private static boolean differ(String key, String one, String other) {
+        return !one.isEmpty()
+                && !other.isEmpty()
+                && !one.equals(other)
+                && !SettingValue.of(key, one).equals(SettingValue.of(key, other));
+    }
+}

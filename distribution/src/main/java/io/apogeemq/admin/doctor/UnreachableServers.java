@@ -1,0 +1,50 @@
+package io.apogeemq.admin.doctor;
+
+import io.apogeemq.admin.finding.About;
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.finding.Findings;
+import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.finding.Severity;
+
+/** Servers that do not answer at the address that clients and brokers are given. */
+final class UnreachableServers implements Check {
+    @Override
+    public void run(ClusterFacts cluster, Findings findings) {
+        cluster.registry().reportUnreachable(findings);
+        if (cluster.brokers().isEmpty()) {
+            cluster.registry().answers().forEach(it -> it.neededFor(Kind.NO_BROKER, findings));
+        }
+        cluster.brokers().forEach(broker -> broker(broker, findings));
+        cluster.controllers().forEach(controllers -> controllers(controllers, findings));
+    }
+
+    private static void broker(BrokerFacts broker, Findings findings) {
+        Severity severity = broker.node().isMaster() ? Severity.CRITICAL : Severity.WARNING;
+        Finding.Builder finding = Finding.of(Kind.BROKER_UNREACHABLE, severity, broker.about());
+        String name = broker.setting("brokerName");
+        if (broker.settings().isSilent()) {
+            findings.add(finding.text("problem", broker.settings().problem()));
+        } else if (!name.isEmpty() && !name.equals(broker.node().brokerName())) {
+            findings.add(finding.variant("other").text("other", name));
+        }
+    }
+
+    private static void controllers(ClusterFacts.ControllerFacts controllers, Findings findings) {
+        for (Asked<?> member : controllers.members()) {
+            if (member.answer().isEmpty()) {
+                findings.add(controller(member));
+            }
+        }
+        boolean anyAnswers = controllers.members().stream().anyMatch(it -> it.answer().isPresent());
+        if (anyAnswers && controllers.elections().answer().isEmpty()) {
+            findings.add(controller(controllers.elections()).variant("leader"));
+        }
+    }
+
+    private static Finding.Builder controller(Asked<?> asked) {
+        return Finding.of(
+                        Kind.CONTROLLER_UNREACHABLE, Severity.WARNING, About.server(asked.server()))
+                .text("problem", asked.problem());
+    }
+}

@@ -1,0 +1,73 @@
+package io.apogeemq.admin.explain;
+
+import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.finding.Findings;
+import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.finding.Severity;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Messages that a member has taken and does not finish. */
+final class BlockedQueues implements Check {
+    /** With so many of its queues blocked, the member is the suspect rather than a message. */
+    private static final int MANY_QUEUES = 3;
+
+    @Override
+    public void run(GroupFacts group, Findings findings) {
+        if (group.isBroadcasting()) {
+            return;
+        }
+        group.brokers().forEach(it -> it.inspectionOfBacklog(Kind.BLOCKED_QUEUE, findings));
+        if (group.stalls().stream().anyMatch(it -> it.cause() == StalledQueue.Cause.UNKNOWN)) {
+            group.reports().values().forEach(it -> it.neededFor(Kind.BLOCKED_QUEUE, findings));
+        }
+        group.stalls().stream()
+                .filter(it -> it.cause() == StalledQueue.Cause.BLOCKED)
+                .collect(
+                        Collectors.groupingBy(
+                                it -> it.holder().orElseThrow().clientId(),
+                                TreeMap::new,
+                                Collectors.toList()))
+                .values()
+                .forEach(
+                        queues -> {
+                            if (queues.size() >= MANY_QUEUES) {
+                                findings.add(
+                                        finding(group, queues.get(0))
+                                                .variant("member")
+                                                .count("queues", queues.size()));
+                            } else {
+                                queues.forEach(it -> findings.add(finding(group, it)));
+                            }
+                        });
+    }
+
+    private static Finding.Builder finding(GroupFacts group, StalledQueue blocked) {
+        StalledQueue.Holder holder = blocked.holder().orElseThrow();
+        String topic = blocked.queue().topic();
+        Finding.Builder finding =
+                Finding.of(
+                                Kind.BLOCKED_QUEUE,
+                                holder.isOrderly() ? Severity.CRITICAL : Severity.WARNING,
+                                group.about(blocked.broker()).inTopic(topic))
+                        .variant(holder.isOrderly() ? "orderly" : "")
+                        .text("clientId", holder.clientId())
+                        .position("queueId", blocked.queue().queueId())
+                        .position("queueOffset", holder.queueOffset())
+                        .position("nextOffset", holder.queueOffset() + 1)
+                        .millis("stalledMillis", blocked.stall().millis())
+                        .count("behind", blocked.behind());
+        blocked.message()
+                .ifPresent(
+                        message ->
+                                finding.text("msgId", message.msgId())
+                                        .text("offsetMsgId", message.offsetMsgId())
+                                        .command(
+                                                "queryMsgById",
+                                                "-t",
+                                                topic,
+                                                "-i",
+                                                message.offsetMsgId()));
+        return finding;
+    }
+}

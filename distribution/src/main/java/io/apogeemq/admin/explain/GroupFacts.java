@@ -1,0 +1,147 @@
+package io.apogeemq.admin.explain;
+
+import io.apogeemq.admin.finding.About;
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.finding.Findings;
+import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.common.group.MessageModel;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
+import io.apogeemq.remoting.protocol.group.ConsumerConnection;
+import io.apogeemq.remoting.protocol.growth.GrowthPlan;
+import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
+import io.apogeemq.remoting.protocol.route.QueueData;
+import io.apogeemq.remoting.protocol.route.TopicRouteData;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * What the servers and the members answered about a group. Immutable.
+ *
+ * @param brokers those with a topic of the group; all, if it has none
+ * @param routes by topic; empty inside if the NameServer knows none
+ * @param reports of the members that had to be asked, by client id
+ * @param stalls the queues that have stood still for longer than the patience
+ * @param plans of the brokers on which a topic is closed for reading, by broker name
+ */
+record GroupFacts(
+        String name,
+        long patienceMillis,
+        List<BrokerView> brokers,
+        SortedMap<String, Asked<Optional<TopicRouteData>>> routes,
+        Map<String, Asked<ConsumerRunningInfo>> reports,
+        List<StalledQueue> stalls,
+        Map<String, List<GrowthPlan>> plans) {
+
+    /** The queues of a topic on one broker. */
+    record Placement(String topic, BrokerView broker, QueueData queues, boolean isOrdered) {
+        /** Sets the queues and the permission. What {@code updateTopic} is not told, it resets. */
+        String[] update(int readQueues, int perm) {
+            List<String> words =
+                    new ArrayList<>(
+                            List.of(
+                                    "updateTopic",
+                                    "-b",
+                                    broker.node().address(),
+                                    "-t",
+                                    topic,
+                                    "-r",
+                                    Integer.toString(readQueues),
+                                    "-w",
+                                    Integer.toString(queues.writeQueueNums()),
+                                    "-p",
+                                    Integer.toString(perm)));
+            if (isOrdered) {
+                words.addAll(List.of("-o", "true"));
+            }
+            return words.toArray(String[]::new);
+        }
+    }
+
+    About about() {
+        return About.group(name);
+    }
+
+    About about(BrokerView broker) {
+        return about().onBroker(broker.node().brokerName(), broker.node().address());
+    }
+
+    /** The members, as the broker that knows most of them sees them. */
+    Optional<ConsumerConnection> connected() {
+        return brokers.stream()
+                .flatMap(it -> it.connected().stream())
+                .max(Comparator.comparingInt(it -> it.connectionSet().size()));
+    }
+
+    boolean isBroadcasting() {
+        return connected().filter(it -> it.messageModel() == MessageModel.BROADCASTING).isPresent();
+    }
+
+    /** Without the retry topic, which clients add on their own. */
+    SortedMap<String, SubscriptionData> subscriptions() {
+        SortedMap<String, SubscriptionData> all = new TreeMap<>();
+        brokers.forEach(
+                broker -> broker.connected().ifPresent(it -> all.putAll(it.subscriptionTable())));
+        all.keySet().removeIf(TopicName::isRetry);
+        return all;
+    }
+
+    /** Without the queues that a move has closed: their messages count on the other broker. */
+    long behind(String topic) {
+        long closed =
+                placements(topic).stream()
+                        .filter(it -> it.queues.perm() == 0)
+                        .mapToLong(it -> it.broker.behind(topic))
+                        .sum();
+        return brokers.stream().mapToLong(it -> it.behind(topic)).sum()
+                - (readableQueues(topic) > 0 ? closed : 0);
+    }
+
+    /** Members learn of routes and of each other within this time. */
+    long settlingMillis() {
+        return 2 * patienceMillis;
+    }
+
+    /** Where the topics of the group are, for a check that needs all of it. */
+    List<Placement> placements(Kind check, Findings findings) {
+        routes.values().forEach(it -> it.neededFor(check, findings));
+        return routes.keySet().stream().flatMap(topic -> placements(topic).stream()).toList();
+    }
+
+    List<Placement> placements(String topic) {
+        List<Placement> found = new ArrayList<>();
+        for (TopicRouteData route :
+                Stream.ofNullable(routes.get(topic))
+                        .flatMap(it -> it.answer().flatMap(any -> any).stream())
+                        .toList()) {
+            for (QueueData queues : route.queueDatas()) {
+                brokers.stream()
+                        .filter(it -> it.node().brokerName().equals(queues.brokerName()))
+                        .forEach(
+                                it ->
+                                        found.add(
+                                                new Placement(
+                                                        topic,
+                                                        it,
+                                                        queues,
+                                                        !route.orderTopicConf().isEmpty())));
+            }
+        }
+        return found;
+    }
+
+    int readableQueues(String topic) {
+        return placements(topic).stream()
+                .map(Placement::queues)
+                .filter(it -> QueuePermission.isReadable(it.perm()))
+                .mapToInt(QueueData::readQueueNums)
+                .sum();
+    }
+}

@@ -1,0 +1,60 @@
+package io.apogeemq.admin.finding;
+
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.client.admin.Inspections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The brokers that the NameServers know. Immutable.
+ *
+ * @param answers one of each NameServer
+ */
+public record Registry(List<Asked<List<BrokerNode>>> answers) {
+    public Registry {
+        answers = List.copyOf(answers);
+    }
+
+    public static Registry ask(Inspections inspections, List<String> nameServers) {
+        return new Registry(
+                Asked.inParallel(nameServers, it -> Asked.of(it, () -> inspections.brokersAt(it))));
+    }
+
+    /** The NameServers that answered; the one that knows most brokers is first. */
+    public List<String> reachable() {
+        return answers.stream()
+                .filter(it -> it.answer().isPresent())
+                .sorted(Comparator.comparingInt(it -> -it.answer().orElseThrow().size()))
+                .map(Asked::server)
+                .toList();
+    }
+
+    /** The brokers that any NameServer knows, sorted by name and id, each address once. */
+    public List<BrokerNode> brokers() {
+        Set<String> addresses = new HashSet<>();
+        return answers.stream()
+                .flatMap(it -> it.answer().orElse(List.of()).stream())
+                .sorted(
+                        Comparator.comparing(BrokerNode::brokerName)
+                                .thenComparing(BrokerNode::brokerId))
+                .filter(broker -> addresses.add(broker.address()))
+                .toList();
+    }
+
+    /** Adds a finding for each NameServer that did not answer. */
+    public void reportUnreachable(Findings findings) {
+        Severity severity = reachable().isEmpty() ? Severity.CRITICAL : Severity.WARNING;
+        for (Asked<List<BrokerNode>> asked : answers) {
+            if (asked.answer().isEmpty()) {
+                findings.add(
+                        Finding.of(
+                                        Kind.NAMESERVER_UNREACHABLE,
+                                        severity,
+                                        About.server(asked.server()))
+                                .text("problem", asked.problem()));
+            }
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.apogeemq.e2e.diagnosis;
+
+import static io.apogeemq.e2e.diagnosis.Patient.assertSays;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.apogeemq.admin.doctor.Doctor;
+import io.apogeemq.admin.finding.Diagnosis;
+import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.finding.Unchecked;
+import io.apogeemq.admin.finding.Verdict;
+import io.apogeemq.client.consumer.PushConsumer;
+import java.util.List;
+import java.util.Set;
+
+/** Both commands on Apache's servers, for a test that has started them anyway. */
+public final class ApacheClusterChecks {
+    /** They depend on the machine of the test. */
+    private static final Set<Kind> OF_THE_DISK = Set.of(Kind.DISK_FULL, Kind.DISK_FILLING);
+
+    private ApacheClusterChecks() {}
+
+    public static void run(String nameServers) {
+        try (Patient patient = new Patient(nameServers)) {
+            patient.createTopic("Examined", 2);
+            doctor(patient);
+            explainer(patient);
+        }
+    }
+
+    private static void doctor(Patient patient) {
+        Diagnosis diagnosis =
+                Patient.await(
+                        new Doctor(patient.admin())::examine,
+                        it ->
+                                OF_THE_DISK.containsAll(Patient.kinds(it))
+                                        && it.unchecked().stream()
+                                                .map(Unchecked::reason)
+                                                .toList()
+                                                .equals(List.of(Unchecked.Reason.NOT_SUPPORTED)));
+
+        assertEquals(
+                List.of(
+                        Kind.SENDS_REFUSED,
+                        Kind.MESSAGES_EXPIRING,
+                        Kind.DEAD_LETTERS_GROWING,
+                        Kind.OLD_TRANSACTIONS),
+                diagnosis.unchecked().get(0).kinds());
+    }
+
+    private static void explainer(Patient patient) {
+        patient.found("unheard-of", Kind.UNKNOWN_GROUP);
+        patient.found("unheard-of", Kind.UNKNOWN_GROUP); // the first did not create it
+
+        PushConsumer first = patient.consume("examined", "Examined", "paid");
+        Diagnosis healthy = patient.explained("examined");
+        assertEquals(Verdict.INCOMPLETE, healthy.verdict());
+        assertEquals(List.of(Kind.FILTER_MATCHES_NOTHING), healthy.unchecked().get(0).kinds());
+        assertEquals(3, patient.run("explainConsumer -g examined").exitCode());
+
+        patient.operate("pauseGroup -g examined -t Examined");
+        patient.paste(patient.found("examined", Kind.PAUSED));
+        patient.consume("examined", "Examined", "sent");
+        assertSays(
+                patient.found("examined", Kind.DIFFERENT_SUBSCRIPTIONS),
+                "'paid' by " + first.clientId());
+
+        patient.stopConsumers();
+        patient.found("examined", Kind.NO_MEMBER);
+    }
+}

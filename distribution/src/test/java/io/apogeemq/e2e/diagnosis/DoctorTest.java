@@ -1,0 +1,359 @@
+package io.apogeemq.e2e.diagnosis;
+
+import static io.apogeemq.e2e.diagnosis.Patient.assertSays;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.doctor.Doctor;
+import io.apogeemq.admin.finding.About;
+import io.apogeemq.admin.finding.Diagnosis;
+import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.admin.finding.Verdict;
+import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.client.consumer.ConsumeResult;
+import io.apogeemq.client.producer.TransactionProducer;
+import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.message.Message;
+import io.apogeemq.e2e.replication.BrokerGroup;
+import io.apogeemq.remoting.server.TestPorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clusters that are healthy, and then broken. */
+class DoctorTest {
+    @TempDir Path directory;
+    private BrokerGroup servers;
+    private Patient patient;
+
+    @BeforeEach
+    void start() {
+        servers = new BrokerGroup(directory);
+        patient = new Patient(servers.nameServers());
+    }
+
+    @AfterEach
+    void stop() {
+        patient.close();
+        servers.close();
+    }
+
+    @Test
+    void aBusyPairIsHealthyUntilOneOfThemStops() {
+        BrokerServer master =
+                servers.startMaster("m", "flushDiskType=SYNC_FLUSH", "mappedFileSizeCommitLog=1m");
+        servers.startSlave("s", 1);
+        servers.awaitMaster(master, 1);
+        patient.createTopic("Orders", 4);
+        patient.consume("G", "Orders", "*");
+        patient.send("Orders", 100);
+        patient.examined();
+        CommandLineRun run = patient.run("doctor");
+        assertEquals(List.of(0, "No problem found."), List.of(run.exitCode(), run.out().strip()));
+        patient.stopConsumers();
+
+        servers.stop("s");
+        assertSays(patient.found(Kind.SLAVE_OUT_OF_SYNC), "SYNC_MASTER without a slave");
+        assertEquals(5, patient.run("doctor").exitCode());
+
+        BrokerServer slave = servers.startSlave("s", 1);
+        patient.examined();
+        servers.stop("m");
+        assertSays(patient.found(Kind.NO_MASTER), slave.address());
+    }
+
+    @Test
+    void aMasterAloneIsHealthyUntilItsDiskFills() {
+        assertSays(patient.found(Kind.NO_BROKER), servers.nameServers());
+        servers.start("a");
+        patient.createTopic("Orders", 1);
+        patient.send("Orders", "x".repeat(3000));
+        patient.examined();
+
+        servers.disk("a").fillTo(84);
+        patient.examined();
+        patient.operate("updateBrokerConfig -c Cluster -k fileReservedTime -v 878400");
+        assertSays(patient.found(Kind.DISK_FILLING), "KiB an hour", "36600 days");
+        servers.disk("a").fillTo(87);
+        assertSays(patient.found(Kind.DISK_FULL), "87 % full", "deletes its oldest");
+        servers.disk("a").fillTo(95);
+        assertSays(patient.found(Kind.DISK_FULL), "95 % full", "refuses messages");
+    }
+
+    @Test
+    void aClosedAnnouncedAddressIsAFindingAndItsChecksAreNotMade() {
+        int closed = TestPorts.next();
+        servers.start("a");
+        servers.start("b", "brokerName=b", "advertisedPort=" + closed);
+
+        Diagnosis diagnosis = patient.examined(Kind.BROKER_UNREACHABLE);
+
+        assertEquals(About.broker("b", "127.0.0.1:" + closed), diagnosis.findings().get(0).about());
+        assertEquals(List.of("127.0.0.1:" + closed), diagnosis.unchecked().get(0).servers());
+        assertTrue(
+                diagnosis
+                        .unchecked()
+                        .get(0)
+                        .kinds()
+                        .containsAll(List.of(Kind.CLOCK_SKEW, Kind.DISK_FULL)));
+        patient.createTopic("Orders", 1, "group");
+        patient.consume("G", "Orders", "*");
+        assertEquals(Verdict.HEALTHY, patient.explained("G").verdict());
+    }
+
+    @Test
+    void anAnnouncedAddressThatLeadsToAnotherBroker() {
+        BrokerServer hidden = servers.start("a", "brokerName=hidden", "namesrvAddr=");
+        servers.start("b", "advertisedPort=" + hidden.port());
+
+        assertSays(patient.found(Kind.BROKER_UNREACHABLE), "leads to broker hidden");
+    }
+
+    @Test
+    void nameServersThatDisagreeOrAreDown() {
+        String down = "127.0.0.1:" + TestPorts.next();
+        try (BrokerGroup second = new BrokerGroup(directory.resolve("second"));
+                Patient both = new Patient(servers.nameServers() + ";" + second.nameServers());
+                Patient half = new Patient(servers.nameServers() + ";" + down);
+                Patient none = new Patient(down);
+                Patient other = new Patient(second.nameServers())) {
+            servers.start("a");
+            Finding finding = both.found(Kind.NAMESERVERS_DISAGREE);
+            assertSays(finding, second.nameServers() + " lacks brokers", "group#0@");
+            assertEquals(Severity.WARNING, half.found(Kind.NAMESERVER_UNREACHABLE).severity());
+            assertEquals(Severity.CRITICAL, none.found(Kind.NAMESERVER_UNREACHABLE).severity());
+            none.found("G", Kind.NAMESERVER_UNREACHABLE);
+
+            servers.stop("a");
+            servers.start("a", "namesrvAddr=" + servers.nameServers() + ";" + second.nameServers());
+            both.examined();
+            both.createTopic("Orders", 1);
+            both.examined();
+            Supplier<Diagnosis> afterDeletion =
+                    () -> {
+                        other.admin()
+                                .topics()
+                                .deleteRoute("Cluster", "Orders"); // until the next registration
+                        return new Doctor(both.admin()).examine();
+                    };
+            assertSays(
+                    Patient.await(
+                                    afterDeletion,
+                                    it ->
+                                            Patient.kinds(it)
+                                                    .equals(Set.of(Kind.NAMESERVERS_DISAGREE)))
+                            .findings()
+                            .get(0),
+                    second.nameServers() + " lacks topics",
+                    "Orders");
+        }
+    }
+
+    @Test
+    void aSlaveThatDiffersFallsBehindAndLeaves() {
+        BrokerServer master = servers.start("m", "haMaxTimeSlaveNotCatchup=100");
+        servers.startSlave("s", 1, "fileReservedTime=1", "cleanResourceInterval=100");
+        servers.awaitMaster(master, 1);
+
+        Finding unlike = patient.found(Kind.UNLIKE_SETTINGS);
+        assertSays(unlike, "fileReservedTime is 1 on", "but 72 on " + master.address());
+        patient.paste(unlike);
+        patient.examined();
+
+        servers.stop("s");
+        assertEquals(Severity.NOTE, patient.found(Kind.SLAVE_OUT_OF_SYNC).severity());
+
+        BrokerServer misfit = servers.startSlave("t", 2, "mappedFileSizeCommitLog=2m");
+        patient.createTopic("Orders", 1);
+        patient.sendBatches("Orders", 20, 20);
+        Finding finding =
+                Patient.of(
+                        patient.examined(Kind.SLAVE_OUT_OF_SYNC, Kind.UNLIKE_SETTINGS),
+                        Kind.SLAVE_OUT_OF_SYNC);
+        assertSays(finding, misfit.address());
+        patient.paste(finding);
+    }
+
+    @Test
+    void anElectedPairIsHealthyUntilAMemberAndTheControllerStop() {
+        BrokerServer master = servers.startElected("a");
+        servers.awaitMaster(master, 0);
+        patient.examined();
+        String slave = servers.startElected("b").address();
+        servers.awaitSuccessor(master);
+        patient.examined();
+
+        servers.stop("b");
+        Finding finding =
+                Patient.await(
+                                new Doctor(patient.admin())::examine,
+                                it ->
+                                        it.findings().size() == 1
+                                                && it.findings().get(0).variant().equals("member"))
+                        .findings()
+                        .get(0);
+        assertEquals(About.broker("group", slave), finding.about());
+        patient.paste(finding);
+
+        patient.operate("updateBrokerConfig -b " + master.address() + " -k minInSyncReplicas -v 2");
+        assertSays(
+                Patient.of(
+                        patient.examined(Kind.SENDS_REFUSED, Kind.SLAVE_OUT_OF_SYNC),
+                        Kind.SENDS_REFUSED),
+                "minInSyncReplicas is 2");
+
+        String controller = servers.controllerAddress();
+        servers.stopController();
+        assertSays(
+                Patient.of(
+                        patient.examined(Kind.SENDS_REFUSED, Kind.CONTROLLER_UNREACHABLE),
+                        Kind.CONTROLLER_UNREACHABLE),
+                controller);
+    }
+
+    @Test
+    void theOddClockIsNamed() {
+        servers.start("a", "brokerName=a");
+        servers.setTime(System.currentTimeMillis() - Duration.ofSeconds(630).toMillis());
+        servers.start("b", "brokerName=b");
+
+        assertSays(patient.found(Kind.CLOCK_SKEW), "broker b ", "10 min behind");
+
+        servers.stop("a");
+        servers.start("c", "brokerName=c");
+        Patient.await(
+                new Doctor(patient.admin())::examine,
+                it ->
+                        it.findings().stream()
+                                .map(Finding::variant)
+                                .toList()
+                                .equals(List.of("here")));
+    }
+
+    @Test
+    void aBacklogIsReportedOnlyWhenRetentionIsNear() {
+        // Twelve hours from the hour of deletion, so that nothing is deleted during the test.
+        String deleteWhen =
+                "deleteWhen=%02d"
+                        .formatted((LocalTime.now(ZoneId.systemDefault()).getHour() + 12) % 24);
+        servers.setTime(System.currentTimeMillis() - Duration.ofHours(70).toMillis());
+        servers.start("a", deleteWhen);
+        patient.createTopic("Orders", 1);
+        patient.sendBatches("Orders", 20, 20);
+        for (String group : List.of("late", "done")) {
+            patient.operate("updateSubGroup -c Cluster -g " + group);
+            patient.operate("resetOffsetByTime -t Orders -s 0 -g " + group);
+        }
+        patient.operate("skipAccumulatedMessage -t Orders -g done");
+        patient.examined(Kind.CLOCK_SKEW);
+
+        servers.stop("a");
+        servers.setTime(System.currentTimeMillis());
+        servers.start("a", deleteWhen);
+
+        Diagnosis diagnosis = patient.examined(Kind.MESSAGES_EXPIRING);
+        assertEquals(1, diagnosis.findings().size());
+        assertSays(diagnosis.findings().get(0), "late is 400 messages behind", "70 h");
+    }
+
+    @Test
+    void deadLettersCountForAnHour() {
+        servers.start("a");
+        patient.createTopic("Orders", 1);
+        patient.send("Orders", 3);
+        patient.start(
+                patient.member("failing")
+                        .subscribe("Orders")
+                        .listener(message -> ConsumeResult.DEAD_LETTER));
+
+        Finding finding =
+                Patient.await(
+                                new Doctor(patient.admin())::examine,
+                                it ->
+                                        it.findings().stream()
+                                                .anyMatch(
+                                                        any ->
+                                                                any.evidence(Locale.ENGLISH)
+                                                                        .contains(
+                                                                                "3 dead letters")))
+                        .findings()
+                        .get(0);
+        assertEquals(
+                List.of(Kind.DEAD_LETTERS_GROWING, About.group("failing")),
+                List.of(finding.kind(), finding.about()));
+        assertTrue(patient.paste(finding).contains("Orders"));
+        patient.stopConsumers();
+
+        servers.stop("a");
+        servers.setTime(System.currentTimeMillis() + Duration.ofHours(2).toMillis());
+        servers.start("a");
+        patient.examined(Kind.CLOCK_SKEW);
+    }
+
+    @Test
+    void aTransactionThatStaysOpenAndIsGivenUp() {
+        servers.start(
+                "a",
+                "transactionTimeOut=0",
+                "transactionCheckInterval=100",
+                "transactionCheckMax=10000");
+        patient.createTopic("Orders", 1);
+        try (TransactionProducer producer =
+                servers.transactions(message -> TransactionState.UNKNOWN)) {
+            producer.send(
+                    Message.builder("Orders").body("open").build(),
+                    message -> TransactionState.UNKNOWN);
+
+            Finding finding = patient.found(Kind.OLD_TRANSACTIONS);
+            assertSays(finding, "group T leaves at least 1 transaction open", "topic Orders");
+            patient.paste(finding);
+
+            patient.operate("updateBrokerConfig -c Cluster -k transactionCheckMax -v 1");
+            Diagnosis later =
+                    Patient.await(
+                            new Doctor(patient.admin())::examine,
+                            it ->
+                                    it.findings().stream()
+                                            .map(Finding::variant)
+                                            .toList()
+                                            .equals(List.of("given-up")));
+            assertTrue(patient.paste(later.findings().get(0)).contains("open"));
+        }
+    }
+
+    @Test
+    void aTopicThatHasBeenMovedRaisesNoAlarm() {
+        servers.start("a", "brokerName=a");
+        servers.start("b", "brokerName=b");
+        patient.createTopic("Orders", 2, "a");
+        patient.createTopic("Other", 1, "b");
+        patient.send("Orders", 10);
+        patient.operate("updateSubGroup -c Cluster -g G");
+        patient.operate("resetOffsetByTime -t Orders -s 0 -g G");
+        patient.operate("topicMove -t Orders --to b --routeWait 0");
+
+        assertSays(
+                Patient.of(
+                        patient.explained("G", Kind.NO_MEMBER, Kind.TOPIC_NOT_READABLE),
+                        Kind.NO_MEMBER),
+                "10 messages");
+        patient.consume("G", "Orders", "*");
+
+        Diagnosis diagnosis = patient.explained("G", Kind.TOPIC_NOT_READABLE);
+        assertEquals(Verdict.HEALTHY, diagnosis.verdict());
+        patient.paste(diagnosis.findings().get(0));
+        patient.examined();
+    }
+}

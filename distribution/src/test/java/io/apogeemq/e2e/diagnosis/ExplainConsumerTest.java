@@ -1,0 +1,456 @@
+package io.apogeemq.e2e.diagnosis;
+
+import static io.apogeemq.e2e.diagnosis.Patient.assertSays;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.explain.ConsumerExplainer;
+import io.apogeemq.admin.finding.About;
+import io.apogeemq.admin.finding.Diagnosis;
+import io.apogeemq.admin.finding.Fact;
+import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.admin.finding.Verdict;
+import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.client.consumer.ConsumeResult;
+import io.apogeemq.client.consumer.FilterExpression;
+import io.apogeemq.client.consumer.MessageListener;
+import io.apogeemq.client.consumer.PushConsumer;
+import io.apogeemq.client.rebalance.AllocationStrategy;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.group.MessageModel;
+import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.replication.BrokerGroup;
+import io.apogeemq.remoting.json.JsonObject;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Groups that are broken in one way each, and healthy ones, on one broker. */
+class ExplainConsumerTest {
+    @TempDir static Path directory;
+    private static BrokerGroup servers;
+    private static BrokerServer broker;
+    private static Patient patient;
+    private static Patient slow;
+
+    @BeforeAll
+    static void start() {
+        servers = new BrokerGroup(directory);
+        broker = servers.start("a");
+        patient = new Patient(servers.nameServers());
+        // A pace takes seconds to show, so this group runs while the other tests do.
+        slow = new Patient(servers.nameServers());
+        slow.createTopic("Slow", 4);
+        slow.sendBatches("Slow", 40, 100);
+        slow.start(
+                slow.member("slow")
+                        .subscribe("Slow")
+                        .threads(1)
+                        .listener(message -> after(Duration.ofMillis(100))));
+        slow.explained("slow");
+    }
+
+    private static ConsumeResult after(Duration work) {
+        LockSupport.parkNanos(work.toNanos());
+        return ConsumeResult.SUCCESS;
+    }
+
+    @AfterEach
+    void stopConsumers() {
+        patient.stopConsumers();
+    }
+
+    @AfterAll
+    static void stop() {
+        slow.close();
+        patient.close();
+        servers.close();
+    }
+
+    @Test
+    void aBusyGroupThatKeepsUpHasNoFindingFromItsStartOn() {
+        patient.createTopic("Busy", 4);
+        patient.sendBatches("Busy", 20, 100);
+        patient.consume("busy", "Busy", "paid || sent");
+        patient.consume("busy", "Busy", "sent||paid");
+        patient.explained("busy");
+
+        for (int i = 0; i < 10; i++) {
+            patient.sendBatches("Busy", 4, 100);
+            assertEquals(
+                    List.of(), new ConsumerExplainer(patient.admin()).explain("busy").findings());
+        }
+        CommandLineRun run = patient.run("explainConsumer -g busy");
+        assertEquals(List.of(0, "No problem found."), List.of(run.exitCode(), run.out().strip()));
+    }
+
+    @Test
+    void broadcastingMembersNeedNoQueuesOfTheirOwnNorTheSameTopics() {
+        patient.createTopic("News", 1);
+        patient.createTopic("Weather", 1);
+        patient.send("News", 5);
+        broadcast("all", "News");
+        broadcast("all", "News");
+        broadcast("all", "Weather");
+        Deadline.await(
+                () ->
+                        patient.admin()
+                                .groups()
+                                .members("all")
+                                .filter(it -> it.connectionSet().size() == 3)
+                                .isPresent(),
+                () -> "not connected");
+
+        assertEquals(Verdict.HEALTHY, patient.explained("all").verdict());
+    }
+
+    private static void broadcast(String group, String topic) {
+        patient.start(
+                patient.member(group)
+                        .subscribe(topic)
+                        .messageModel(MessageModel.BROADCASTING)
+                        .offsetDirectory(directory.resolve("offsets-" + System.nanoTime()))
+                        .listener(message -> ConsumeResult.SUCCESS));
+    }
+
+    @Test
+    void aGroupOfTheBrokerNeedsNoMember() {
+        assertEquals(Verdict.HEALTHY, patient.explained(GroupName.TOOLS_CONSUMER).verdict());
+    }
+
+    @Test
+    void anUnknownGroupIsNamedAsTextAndNotCreated() {
+        CommandLineRun run = patient.run("explainConsumer -g no\u001b[2Jbody");
+
+        assertEquals(5, run.exitCode(), run::toString);
+        assertTrue(run.out().contains("named 'no\\u001B[2Jbody'"), run::out);
+        patient.found("nobody", Kind.UNKNOWN_GROUP);
+        assertEquals(Optional.empty(), patient.admin().groups().config(broker.address(), "nobody"));
+        patient.found("", Kind.UNKNOWN_GROUP);
+    }
+
+    @Test
+    void noMemberIsCriticalWhileMessagesWait() {
+        patient.createTopic("Left", 1);
+        patient.operate("updateSubGroup -c Cluster -g gone");
+        assertEquals(4, patient.run("explainConsumer -g gone").exitCode());
+        patient.send("Left", 3);
+        patient.operate("resetOffsetByTime -g gone -t Left -s 0");
+
+        assertSays(patient.found("gone", Kind.NO_MEMBER), "3 messages behind");
+        CommandLineRun json = patient.run("explainConsumer -g gone --output json --language zh");
+        JsonObject finding =
+                CommandLineRun.json(json).arrayOrEmpty("findings").toObjects(it -> it).get(0);
+        assertEquals(5, json.exitCode());
+        assertEquals("no-member", finding.requireString("kind"));
+        assertEquals("gone", finding.requireObject("about").requireString("group"));
+        assertEquals(3, finding.requireObject("facts").requireLong("behind"));
+        assertEquals("没有在线的消费者", finding.requireString("title"));
+        assertEquals(2, patient.run("explainConsumer -g gone --language fr").exitCode());
+    }
+
+    @Test
+    void membersWithDifferentFiltersOrTopics() {
+        patient.createTopic("Camps", 2);
+        patient.createTopic("Other", 2);
+        PushConsumer one = patient.consume("filters", "Camps", "paid");
+        PushConsumer other = patient.consume("filters", "Camps", "sent");
+        patient.consume("topics", "Camps", "*");
+        PushConsumer stranger = patient.consume("topics", "Other", "*");
+
+        assertSays(
+                patient.found("filters", Kind.DIFFERENT_SUBSCRIPTIONS),
+                "'paid' by " + one.clientId(),
+                "'sent' by " + other.clientId());
+        assertSays(
+                patient.found("topics", Kind.DIFFERENT_SUBSCRIPTIONS),
+                "Camps is not subscribed to by " + stranger.clientId());
+        patient.consume("models", "Other", "*");
+        broadcast("models", "Other");
+        assertSays(patient.found("models", Kind.DIFFERENT_SUBSCRIPTIONS), "Some members broadcast");
+    }
+
+    @Test
+    void twoMembersWithOneClientId() {
+        patient.createTopic("Twins", 2);
+        try (ClientConnections one = twin();
+                ClientConnections other = twin()) {
+            for (ClientConnections connections : List.of(one, other)) {
+                patient.start(
+                        PushConsumer.builder()
+                                .connections(connections)
+                                .group("twins")
+                                .subscribe("Twins")
+                                .listener(message -> ConsumeResult.SUCCESS));
+            }
+
+            assertSays(patient.found("twins", Kind.DUPLICATE_CLIENT_ID), one.clientId());
+            patient.stopConsumers();
+        }
+    }
+
+    private static ClientConnections twin() {
+        return ClientConnections.builder()
+                .nameServers(servers.nameServers())
+                .instanceName("twin")
+                .build();
+    }
+
+    @Test
+    void moreMembersThanQueuesIsOnlyANote() {
+        patient.createTopic("Narrow", 1);
+        patient.consume("crowd", "Narrow", "*");
+        patient.consume("crowd", "Narrow", "*");
+
+        Finding finding = patient.found("crowd", Kind.IDLE_MEMBERS);
+        assertSays(finding, "2 members", "1 readable queue.");
+        patient.paste(finding);
+        assertEquals(0, patient.run("explainConsumer -g crowd").exitCode());
+    }
+
+    @Test
+    void aLockOfAClientThatIsGoneNamesItAsText() {
+        String holder = "10.0.0.9@gone\nCritical: $(forged)";
+        patient.createTopic("Orders", 1);
+        patient.operate("updateSubGroup -c Cluster -g G");
+        assertEquals(Optional.of(List.of(0)), servers.lock(broker, holder, 0));
+        patient.send("Orders", 2);
+        patient.start(
+                patient.member("G").subscribe("Orders").orderly(message -> ConsumeResult.SUCCESS));
+
+        assertSays(
+                patient.found("G", Kind.QUEUE_LOCKED),
+                holder + " is not connected",
+                "2 messages behind");
+        assertTrue(
+                patient.run("explainConsumer -g G").outLines().stream()
+                        .noneMatch(it -> it.startsWith("Critical")));
+    }
+
+    @Test
+    void aMessageThatBlocksAQueueIsNamedAndCanBeSkipped() {
+        var end = new CountDownLatch(1);
+        patient.createTopic("Poisoned", 1);
+        patient.send("Poisoned", 2);
+        String id = patient.send("Poisoned", "poison").messageIds().get(0);
+        patient.send("Poisoned", 3);
+        MessageListener fails =
+                message -> isPoison(message) ? ConsumeResult.RETRY_LATER : ConsumeResult.SUCCESS;
+        PushConsumer orderly =
+                patient.start(patient.member("failing").subscribe("Poisoned").orderly(fails));
+        patient.start(
+                patient.member("hanging")
+                        .subscribe("Poisoned")
+                        .listener(
+                                message -> isPoison(message) ? until(end) : ConsumeResult.SUCCESS));
+
+        Finding failing = patient.found("failing", Kind.BLOCKED_QUEUE);
+        Finding hanging = patient.found("hanging", Kind.BLOCKED_QUEUE);
+        end.countDown();
+
+        assertSays(failing, orderly.clientId() + " holds the lock", "offset 2 ");
+        assertSays(hanging, "offset 2 ", "4 messages behind");
+        assertEquals(new Fact.Text(id), hanging.facts().get("msgId"));
+        assertTrue(patient.paste(failing).contains(id));
+        String options = failing.remedy(Locale.ENGLISH).replaceAll(".* with (.*)\\.", "$1");
+        patient.operate("resetOffsetByTime -g failing -t Poisoned -s now " + options);
+        patient.explained("failing");
+    }
+
+    private static boolean isPoison(MessageExt message) {
+        return new String(message.body(), StandardCharsets.UTF_8).equals("poison");
+    }
+
+    private static ConsumeResult until(CountDownLatch end) throws InterruptedException {
+        return end.await(5, TimeUnit.MINUTES) ? ConsumeResult.SUCCESS : ConsumeResult.RETRY_LATER;
+    }
+
+    @Test
+    void aMemberThatHangsInAllQueuesIsOneFinding() {
+        var end = new CountDownLatch(1);
+        patient.createTopic("Frozen", 4);
+        patient.send("Frozen", 8);
+        patient.start(patient.member("frozen").subscribe("Frozen").listener(message -> until(end)));
+        var explainer = new ConsumerExplainer(patient.admin(), Duration.ofSeconds(1));
+
+        Diagnosis diagnosis =
+                Patient.await(
+                        () -> explainer.explain("frozen"),
+                        it ->
+                                it.findings().stream()
+                                        .anyMatch(any -> any.variant().equals("member")));
+        end.countDown();
+
+        assertEquals(1, diagnosis.findings().size());
+        assertSays(diagnosis.findings().get(0), "finishes nothing in");
+    }
+
+    @Test
+    void aFilterThatMatchesNothingShowsTheTagsThatThereAre() {
+        patient.createTopic("Tagged", 2);
+        patient.send("Tagged", 20);
+        patient.consume("typo", "Tagged", "Paid");
+        patient.start(
+                patient.member("sql")
+                        .subscribe("Tagged", FilterExpression.sql("amount > 5"))
+                        .listener(message -> ConsumeResult.SUCCESS));
+
+        Finding finding = patient.found("typo", Kind.FILTER_MATCHES_NOTHING);
+        assertSays(finding, "'Paid' skips the newest 20 messages", "include: paid.");
+        assertEquals(Severity.WARNING, finding.severity());
+        assertTrue(patient.paste(finding).contains("paid"));
+        assertSays(patient.found("sql", Kind.FILTER_MATCHES_NOTHING), "'amount > 5'");
+    }
+
+    @Test
+    void aPauseEndsWithTheRemedy() {
+        patient.createTopic("Held", 1);
+        patient.operate("updateSubGroup -c Cluster -g held");
+        patient.operate("pauseGroup -g held -t Held");
+        patient.send("Held", 3);
+        patient.consume("held", "Held", "*");
+
+        Finding finding = patient.found("held", Kind.PAUSED);
+        assertSays(finding, "3 messages behind");
+        patient.paste(finding);
+        patient.explained("held");
+    }
+
+    @Test
+    void theRemedyForDisabledConsumptionKeepsTheOtherSettings() {
+        patient.createTopic("Off", 1);
+        patient.operate("updateSubGroup -c Cluster -g off -s false -r 3");
+        patient.operate("updateSubGroup -c Cluster -g private");
+        patient.consume("off", "Off", "*");
+        broadcast("private", "Off");
+
+        patient.paste(patient.found("off", Kind.CONSUMPTION_DISABLED));
+        patient.paste(patient.found("private", Kind.CONSUMPTION_DISABLED));
+
+        patient.explained("off");
+        patient.explained("private");
+        assertEquals(
+                3,
+                patient.admin()
+                        .groups()
+                        .config(broker.address(), "off")
+                        .orElseThrow()
+                        .retryMaxTimes());
+    }
+
+    @Test
+    void aQuotaThatHoldsMessagesBackIsDoubledByTheRemedy() {
+        patient.createTopic("Rationed", 2);
+        patient.operate("updateSubGroup -c Cluster -g rationed");
+        patient.operate("updateQuota -c Cluster -g rationed --messages 2");
+        patient.sendBatches("Rationed", 10, 100);
+        patient.consume("rationed", "Rationed", "*");
+
+        Finding finding = patient.found("rationed", Kind.OVER_QUOTA);
+        assertSays(finding, "2 messages a second");
+        patient.paste(finding);
+        assertSays(patient.found("rationed", Kind.OVER_QUOTA), "4 messages a second");
+    }
+
+    @Test
+    void queuesBeyondTheReadableOnesAreOpenedByTheRemedy() {
+        patient.createTopic("Shrunk", 4);
+        patient.operate("updateSubGroup -c Cluster -g shrunk");
+        patient.send("Shrunk", 8);
+        patient.operate("resetOffsetByTime -g shrunk -t Shrunk -s 0");
+        patient.operate("updateTopic -c Cluster -t Shrunk -r 2 -w 2");
+        patient.consume("shrunk", "Shrunk", "*");
+
+        Finding finding = patient.found("shrunk", Kind.UNREADABLE_QUEUES);
+        assertSays(finding, "4 unconsumed messages");
+        patient.paste(finding);
+        assertEquals(
+                4,
+                patient.admin()
+                        .cluster()
+                        .contents(broker.address())
+                        .topics()
+                        .get("Shrunk")
+                        .readQueueNums());
+    }
+
+    @Test
+    void aTopicThatIsClosedOrMissing() {
+        patient.createTopic("Closed", 1);
+        patient.send("Closed", 2);
+        patient.operate("updateTopic -c Cluster -t Closed -r 1 -w 1 -p 2");
+        patient.consume("outside", "Closed", "*");
+        patient.createTopic("Somewhere", 1);
+        patient.start(
+                patient.member("lost")
+                        .subscribe("Somewhere")
+                        .subscribe("Nowhere")
+                        .listener(message -> ConsumeResult.SUCCESS));
+
+        assertSays(patient.found("lost", Kind.UNKNOWN_TOPIC), "'Nowhere'");
+        patient.paste(patient.found("outside", Kind.TOPIC_NOT_READABLE));
+        assertTrue(
+                patient.admin()
+                        .cluster()
+                        .contents(broker.address())
+                        .topics()
+                        .get("Closed")
+                        .isReadable());
+    }
+
+    @Test
+    void queuesThatAStrategyGivesToNobody() {
+        patient.createTopic("Orphans", 2);
+        patient.send("Orphans", 4);
+        AllocationStrategy onlyFirst =
+                new AllocationStrategy() {
+                    @Override
+                    public String name() {
+                        return "FIRST";
+                    }
+
+                    @Override
+                    public List<MessageQueue> allocate(
+                            String group,
+                            String clientId,
+                            List<MessageQueue> queues,
+                            List<String> clientIds) {
+                        return queues.stream().filter(it -> it.queueId() == 0).toList();
+                    }
+                };
+        patient.start(
+                patient.member("picky")
+                        .subscribe("Orphans")
+                        .strategy(onlyFirst)
+                        .listener(message -> ConsumeResult.SUCCESS));
+
+        Finding finding = patient.found("picky", Kind.QUEUES_NOT_PULLED);
+        assertSays(finding, "2 messages behind");
+        patient.paste(finding);
+    }
+
+    @Test
+    void aSlowGroupIsTooSlowAndNotBlocked() {
+        Finding finding = slow.found("slow", Kind.TOO_SLOW);
+
+        assertEquals(About.group("slow").inTopic("Slow"), finding.about());
+        slow.paste(finding);
+    }
+}
