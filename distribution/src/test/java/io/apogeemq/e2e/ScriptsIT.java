@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.console.Http;
 import io.apogeemq.remoting.server.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -108,11 +109,11 @@ class ScriptsIT {
     void standaloneStartsBoth() {
         int namesrvPort = TestPorts.next();
         List<String> words = new ArrayList<>(brokerSettings("both"));
-        words.addAll(0, List.of("-n", Integer.toString(namesrvPort)));
+        words.addAll(0, List.of("-n", Integer.toString(namesrvPort), "--consolePort", "0"));
 
         OsProcess standalone = startWithWords(Map.of(), "mqstandalone", words);
 
-        standalone.awaitLine(line -> line.startsWith("The broker["), "of the broker");
+        String console = standalone.awaitLine(line -> line.startsWith("The console is at "), "of the console");
         assertEquals(
                 List.of(
                         "The Name Server boot success. serializeType=JSON, address 0.0.0.0:"
@@ -122,7 +123,8 @@ class ScriptsIT {
                                 + "] boot success. serializeType=JSON and name server is"
                                 + " 127.0.0.1:"
                                 + namesrvPort),
-                standalone.out());
+                standalone.out().subList(0, 2));
+        assertTrue(new Http(console.replaceFirst(".* ", "")).text("/brokers").contains("both"));
         OsProcess notThere = finished("sh", script("mqshutdown"), "broker");
         assertExit(1, notThere);
         assertEquals(List.of("No mqbroker running."), notThere.out());
