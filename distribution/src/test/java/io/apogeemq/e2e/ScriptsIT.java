@@ -113,7 +113,9 @@ class ScriptsIT {
 
         OsProcess standalone = startWithWords(Map.of(), "mqstandalone", words);
 
-        String console = standalone.awaitLine(line -> line.startsWith("The console is at "), "of the console");
+        String console =
+                standalone.awaitLine(
+                        line -> line.startsWith("The console is at "), "of the console");
         assertEquals(
                 List.of(
                         "The Name Server boot success. serializeType=JSON, address 0.0.0.0:"
