@@ -59,6 +59,7 @@ class BrokerTermTest {
                     CLEAN_UNUSED_TOPIC INVOKE_BROKER_TO_GET_CONSUMER_STATUS QUERY_CONSUME_QUEUE
                     QUERY_CONSUME_TIME_SPAN
                     LIST_GROUP_SUMMARIES LIST_TOPIC_SUMMARIES
+                    INSPECT_BROKER INSPECT_GROUP
                     """);
     private static final Set<String> MASTER_ON_IO =
             names(
