@@ -14,7 +14,8 @@
   </form>
   @if(view.matches().isPresent())
     @template.message.matches(ui = ui, matches = view.matches().get(), none = ui.t("dlq.notFound", input.id()))
-    <p><a href="${Link.to("messages").with("id", input.id()).url()}">${ui.t("dlq.allCopies")}</a></p>
+    !{String sharedId = view.matches().get().messages().stream().map(it -> it.msgId()).findFirst().orElse(input.id());}
+    <p><a href="${Link.to("messages").with("id", sharedId).url()}">${ui.t("dlq.allCopies")}</a></p>
   @else
     @template.ui.filter(ui = ui, value = input.q(), label = ui.t("dlq.filter"))
     <div id="groups" data-live="5">

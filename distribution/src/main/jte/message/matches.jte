@@ -18,7 +18,7 @@
           <th scope="col" class="col-keys">${ui.t("message.keys")}</th>
           <th scope="col">${ui.t("message.body")}</th>
         @endif
-        <th scope="col" class="col-size"><span class="visually-hidden">${ui.t("message.open")}</span></th>
+        <th scope="col" class="col-tag"><span class="visually-hidden">${ui.t("message.open")}</span></th>
       </tr></thead>
       <tbody>
         @for(MessageRow row : matches.messages())

@@ -25,7 +25,7 @@
               <tr>
                 <th scope="row"><span class="mono">${job.name()}</span><div class="muted light">@template.ui.time(ui = ui, millis = job.beganMillis(), relative = true)</div></th>
                 <td class="wrap">${job.sourceTopic()}<div class="muted">${job.sourceBroker()}</div></td>
-                <td class="wrap">${job.targetTopic().isEmpty() ? ui.t("dlq.toOrigin") : job.targetTopic()}<div class="muted">${job.brokerName()}</div></td>
+                <td class="wrap">${job.targetTopic()}<div class="muted">${job.brokerName()}</div></td>
                 <td>@template.ui.badge(tone = tone, text = ui.t("pending.state." + job.state()))</td>
                 <td class="${tone}">
                   ${ui.t("pending.copied", job.copied())}

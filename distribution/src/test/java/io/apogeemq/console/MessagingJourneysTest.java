@@ -80,6 +80,7 @@ class MessagingJourneysTest {
     @Test
     void findsADeadLetterByItsIdAndHasItConsumed() {
         cluster.createTopic("invoices", 1);
+        cluster.createTopic("%RETRY%billing", 1); // a new group would find it only after 20 s
         var isFixed = new AtomicBoolean();
         List<String> consumed = new CopyOnWriteArrayList<>();
         MessageListener listener =

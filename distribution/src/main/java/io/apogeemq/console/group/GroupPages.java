@@ -1,5 +1,7 @@
 package io.apogeemq.console.group;
 
+import io.apogeemq.common.group.GroupRetryPolicy;
+
 import io.apogeemq.admin.explain.ConsumerExplainer;
 import io.apogeemq.admin.finding.Diagnosis;
 import io.apogeemq.admin.output.VersionText;
@@ -228,7 +230,7 @@ public final class GroupPages {
         texts.put("consumeMessageOrderly", String.valueOf(config.consumeMessageOrderly()));
         texts.put("retryQueueNums", String.valueOf(config.retryQueueNums()));
         texts.put("retryMaxTimes", String.valueOf(config.retryMaxTimes()));
-        texts.put("groupRetryPolicy", config.groupRetryPolicy().toString());
+        texts.put("groupRetryPolicy", text(config.groupRetryPolicy()));
         texts.put("brokerId", String.valueOf(config.brokerId()));
         texts.put(
                 "whichBrokerWhenConsumeSlowly",
@@ -238,5 +240,15 @@ public final class GroupPages {
                 String.valueOf(config.notifyConsumerIdsChangedEnable()));
         new TreeMap<>(config.attributes()).forEach(texts::putIfAbsent);
         return texts;
+    }
+
+    private static String text(GroupRetryPolicy policy) {
+        if (policy instanceof GroupRetryPolicy.Exponential it) {
+            return "%s %d ms × %d, up to %d ms"
+                    .formatted(it.type(), it.initialMillis(), it.multiplier(), it.maxMillis());
+        }
+        return policy instanceof GroupRetryPolicy.Customized it && !it.nextMillis().isEmpty()
+                ? it.type() + " " + it.nextMillis() + " ms"
+                : policy.type();
     }
 }

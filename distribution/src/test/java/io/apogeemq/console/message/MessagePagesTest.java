@@ -302,6 +302,40 @@ class MessagePagesTest {
         assertFalse(tail.next().hasArrivals());
     }
 
+    @Test
+    void findsAnOffsetIdOfABrokerThatHasAnotherAddressNow(@TempDir Path home) {
+        try (var moving = new ConsoleCluster(home)) {
+            moving.createTopic("kept", 1);
+            String id = moving.http().json("/api/v1/topics/kept/messages", "x").requireString("offsetMsgId");
+
+            moving.stopBroker("broker-a");
+            moving.startBroker("broker-a");
+
+            assertEquals("x", moving.http().text("/api/v1/messages/" + id + "/body"));
+        }
+    }
+
+    @Test
+    void tailsATopicThatIsDeletedAndCreatedAgain() {
+        cluster.createTopic("fleeting", 1);
+        traffic.send("fleeting", "old");
+        var tail = new Tail(cluster.admin(), "fleeting", it -> true, 200, true);
+
+        cluster.admin().cluster().masters().forEach(it -> cluster.admin().topics().delete(it.address(), "fleeting"));
+        cluster.admin().topics().deleteRoute("", "fleeting");
+        assertFalse(tail.next().hasArrivals());
+        cluster.createTopic("fleeting", 1);
+        IntStream.range(0, 2).forEach(i -> traffic.send("fleeting", "new"));
+
+        List<MessageRow> shown = new ArrayList<>();
+        Deadline.await(
+                () -> {
+                    shown.addAll(tail.next().messages());
+                    return shown.size() == 2;
+                },
+                shown::toString);
+    }
+
     private static List<Object> groupsAndOffsets() {
         return cluster.admin().cluster().masters().stream()
                 .map(master -> cluster.admin().cluster().contents(master.address()))

@@ -1,0 +1,99 @@
+package io.apogeemq.console;
+
+import io.apogeemq.client.admin.AdminClient;
+import java.io.IOException;
+import java.util.stream.IntStream;
+import io.apogeemq.remoting.json.JsonObject;
+import java.util.List;
+import java.nio.file.Path;
+import io.apogeemq.client.producer.SendReceipt;
+import java.util.Set;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import io.apogeemq.common.topic.TopicConfig;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static io.apogeemq.console.Traffic.column;
+import static io.apogeemq.console.Traffic.rows;
+
+import io.apogeemq.e2e.ApacheServers;
+import io.apogeemq.e2e.Deadline;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/** The pages about messages and groups on RocketMQ's own servers. */
+@EnabledIfSystemProperty(named = "console.apache", matches = "true")
+class MessagingOnApacheIT {
+    @Test
+    void showsWhatTheClusterCanTellAndSaysWhatItCannot(@TempDir Path home) throws IOException {
+        try (var servers = new ApacheServers(home);
+                var admin = AdminClient.connect(servers.nameServers());
+                var console = Console.start(ConsoleConfig.onLoopback(0), servers.nameServers());
+                var traffic = new Traffic(admin, servers.nameServers())) {
+            var http = new Http(console.url());
+            Deadline.await(() -> !admin.cluster().masters().isEmpty(), () -> "no broker");
+            String broker = admin.cluster().masters().get(0).address();
+            admin.topics().update(broker, TopicConfig.named("orders"));
+            Deadline.await(() -> admin.topics().findRoute("orders").isPresent(), () -> "no route");
+
+            SendReceipt sent = tailsAndSearches(http, traffic);
+            traffic.giveUp("billing", "orders", 20);
+            Deadline.await(() -> http.text("/dlq").contains("/dlq/billing"), () -> http.text("/api/v1/dlq"));
+            Set<String> groups = admin.cluster().contents(broker).groups().keySet();
+
+            showsGroupsAndDeadLetters(http, sent);
+            saysWhatIsMissing(http);
+            assertEquals(groups, admin.cluster().contents(broker).groups().keySet());
+        }
+    }
+
+    private static SendReceipt tailsAndSearches(Http http, Traffic traffic) throws IOException {
+        try (var events = new EventStream(http.base() + "/api/v1/topics/orders/tail/events")) {
+            http.json("/api/v1/topics/orders/messages?property=amount%3D7", "first");
+            assertEquals(List.of("first"), column(events.next("round"), "messages", "preview"));
+        }
+        SendReceipt sent = traffic.send("orders", "wanted");
+        IntStream.range(0, 18).forEach(i -> traffic.send("orders", "common"));
+        String search = "/api/v1/topics/orders/messages?limit=3&";
+        Deadline.await(() -> count(http, search) == 20 && count(http, search + "key=common") == 18, () -> http.text(search));
+        assertEquals(1, count(http, search + "sql=amount%3E5"));
+        assertEquals("wanted", http.text("/api/v1/messages/" + sent.messageId() + "/body"));
+        assertEquals("wanted", http.text("/api/v1/messages/" + sent.offsetMessageId() + "/body"));
+        return sent;
+    }
+
+    private static void showsGroupsAndDeadLetters(Http http, SendReceipt sent) {
+        String message = "/api/v1/messages/" + sent.offsetMessageId();
+        Deadline.await(() -> column(http.json(message), "groups", "state").equals(List.of("dead-letter")), () -> http.text(message));
+        http.text(message + "?group=stranger");
+        assertEquals(1, rows(http.json("/api/v1/dlq?id=" + sent.offsetMessageId()).requireObject("matches"), "messages").size());
+        assertEquals(20, http.text("/api/v1/dlq/billing/export.jsonl").lines().count());
+        for (String page : List.of("", "/members", "/settings", "/explanation")) {
+            http.text("/groups/billing" + page);
+            assertEquals(404, http.get("/groups/stranger" + page).statusCode());
+        }
+        http.text("/transactions/given-up");
+    }
+
+    private static void saysWhatIsMissing(Http http) {
+        assertTrue(http.text("/groups").contains("tell only offsets"));
+        assertTrue(http.text("/dlq/billing").contains("You can search and export"));
+        assertTrue(http.text("/groups/billing/reset?topic=orders&to=earliest").contains("resetOffsetByTime"));
+        assertEquals(501, http.post("/api/v1/groups/billing/reset", "topic=orders&plan=apache:0:0").statusCode());
+        assertEquals(501, http.post("/api/v1/dlq/billing/redrives", "all=true").statusCode());
+        for (String page : List.of("/timers", "/transactions", "/copy-jobs")) {
+            assertEquals(501, http.get(page).statusCode(), page);
+        }
+    }
+
+    private static int count(Http http, String search) {
+        int count = 0;
+        String before = "";
+        do {
+            JsonObject page = http.json(search + "&before=" + before);
+            count += rows(page, "messages").size();
+            before = page.stringOr("next", "");
+        } while (!before.isEmpty() && count <= 20);
+        return count;
+    }
+}
