@@ -1,25 +1,24 @@
 package io.apogeemq.console;
 
-import io.apogeemq.client.admin.AdminClient;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import io.apogeemq.remoting.json.JsonObject;
-import java.util.List;
-import java.nio.file.Path;
-import io.apogeemq.client.producer.SendReceipt;
-import java.util.Set;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import io.apogeemq.common.topic.TopicConfig;
+import static io.apogeemq.console.Traffic.column;
+import static io.apogeemq.console.Traffic.rows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import static io.apogeemq.console.Traffic.column;
-import static io.apogeemq.console.Traffic.rows;
-
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.producer.SendReceipt;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.ApacheServers;
 import io.apogeemq.e2e.Deadline;
+import io.apogeemq.remoting.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The pages about messages and groups on RocketMQ's own servers. */
 @EnabledIfSystemProperty(named = "console.apache", matches = "true")
@@ -38,7 +37,9 @@ class MessagingOnApacheIT {
 
             SendReceipt sent = tailsAndSearches(http, traffic);
             traffic.giveUp("billing", "orders", 20);
-            Deadline.await(() -> http.text("/dlq").contains("/dlq/billing"), () -> http.text("/api/v1/dlq"));
+            Deadline.await(
+                    () -> http.text("/dlq").contains("/dlq/billing"),
+                    () -> http.text("/api/v1/dlq"));
             Set<String> groups = admin.cluster().contents(broker).groups().keySet();
 
             showsGroupsAndDeadLetters(http, sent);
@@ -55,7 +56,9 @@ class MessagingOnApacheIT {
         SendReceipt sent = traffic.send("orders", "wanted");
         IntStream.range(0, 18).forEach(i -> traffic.send("orders", "common"));
         String search = "/api/v1/topics/orders/messages?limit=3&";
-        Deadline.await(() -> count(http, search) == 20 && count(http, search + "key=common") == 18, () -> http.text(search));
+        Deadline.await(
+                () -> count(http, search) == 20 && count(http, search + "key=common") == 18,
+                () -> http.text(search));
         assertEquals(1, count(http, search + "sql=amount%3E5"));
         assertEquals("wanted", http.text("/api/v1/messages/" + sent.messageId() + "/body"));
         assertEquals("wanted", http.text("/api/v1/messages/" + sent.offsetMessageId() + "/body"));
@@ -64,9 +67,17 @@ class MessagingOnApacheIT {
 
     private static void showsGroupsAndDeadLetters(Http http, SendReceipt sent) {
         String message = "/api/v1/messages/" + sent.offsetMessageId();
-        Deadline.await(() -> column(http.json(message), "groups", "state").equals(List.of("dead-letter")), () -> http.text(message));
+        Deadline.await(
+                () -> column(http.json(message), "groups", "state").equals(List.of("dead-letter")),
+                () -> http.text(message));
         http.text(message + "?group=stranger");
-        assertEquals(1, rows(http.json("/api/v1/dlq?id=" + sent.offsetMessageId()).requireObject("matches"), "messages").size());
+        assertEquals(
+                1,
+                rows(
+                                http.json("/api/v1/dlq?id=" + sent.offsetMessageId())
+                                        .requireObject("matches"),
+                                "messages")
+                        .size());
         assertEquals(20, http.text("/api/v1/dlq/billing/export.jsonl").lines().count());
         for (String page : List.of("", "/members", "/settings", "/explanation")) {
             http.text("/groups/billing" + page);
@@ -78,8 +89,13 @@ class MessagingOnApacheIT {
     private static void saysWhatIsMissing(Http http) {
         assertTrue(http.text("/groups").contains("tell only offsets"));
         assertTrue(http.text("/dlq/billing").contains("You can search and export"));
-        assertTrue(http.text("/groups/billing/reset?topic=orders&to=earliest").contains("resetOffsetByTime"));
-        assertEquals(501, http.post("/api/v1/groups/billing/reset", "topic=orders&plan=apache:0:0").statusCode());
+        assertTrue(
+                http.text("/groups/billing/reset?topic=orders&to=earliest")
+                        .contains("resetOffsetByTime"));
+        assertEquals(
+                501,
+                http.post("/api/v1/groups/billing/reset", "topic=orders&plan=apache:0:0")
+                        .statusCode());
         assertEquals(501, http.post("/api/v1/dlq/billing/redrives", "all=true").statusCode());
         for (String page : List.of("/timers", "/transactions", "/copy-jobs")) {
             assertEquals(501, http.get(page).statusCode(), page);

@@ -1,12 +1,11 @@
 package io.apogeemq.console.group;
 
-import io.apogeemq.common.group.GroupRetryPolicy;
-
 import io.apogeemq.admin.explain.ConsumerExplainer;
 import io.apogeemq.admin.finding.Diagnosis;
 import io.apogeemq.admin.output.VersionText;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.group.ConsumeType;
+import io.apogeemq.common.group.GroupRetryPolicy;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicName;

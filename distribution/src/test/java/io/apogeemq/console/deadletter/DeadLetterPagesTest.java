@@ -1,12 +1,9 @@
 package io.apogeemq.console.deadletter;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import static io.apogeemq.console.Traffic.column;
 import static io.apogeemq.console.Traffic.rows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.producer.SendReceipt;
@@ -170,20 +167,33 @@ class DeadLetterPagesTest {
     void showsDeadLettersFromASlaveWhileItsMasterIsDown(@TempDir Path home) {
         try (var pair = new ConsoleCluster(home);
                 var shop = new Traffic(pair)) {
-            String slave = pair.startBroker("slave", "brokerName=broker-a", "brokerId=1", "brokerRole=SLAVE");
+            String slave =
+                    pair.startBroker(
+                            "slave", "brokerName=broker-a", "brokerId=1", "brokerRole=SLAVE");
             pair.createTopic("orders", 1);
             String id = shop.send("orders", "key").offsetMessageId();
             shop.giveUp("billing", "orders", 1);
             Deadline.await(
-                    () -> pair.admin().backlog().summaries(slave).orElseThrow().stream().anyMatch(it -> it.deadLetters().count() == 1),
+                    () ->
+                            pair.admin().backlog().summaries(slave).orElseThrow().stream()
+                                    .anyMatch(it -> it.deadLetters().count() == 1),
                     () -> "the slave has no dead letter");
 
             pair.stopBroker("broker-a");
 
             String search = "/api/v1/dlq/billing?id=" + id;
-            Deadline.await(() -> pair.http().get(search).body().contains("\"originTopic\":\"orders\""), () -> pair.http().get(search).body());
-            assertEquals(List.of("dead-letter"), column(pair.http().json("/api/v1/messages/" + id), "groups", "state"));
-            assertTrue(pair.http().post("/api/v1/dlq/billing/redrives", "all=true").statusCode() >= 400);
+            Deadline.await(
+                    () -> pair.http().get(search).body().contains("\"originTopic\":\"orders\""),
+                    () -> pair.http().get(search).body());
+            assertEquals(
+                    List.of("dead-letter"),
+                    column(
+                            pair.http().json("/api/v1/messages/" + id + "?group=billing"),
+                            "groups",
+                            "state"));
+            assertTrue(
+                    pair.http().post("/api/v1/dlq/billing/redrives", "all=true").statusCode()
+                            >= 400);
             assertFalse(pair.http().text("/dlq/billing").contains("You can search and export"));
         }
     }

@@ -306,7 +306,10 @@ class MessagePagesTest {
     void findsAnOffsetIdOfABrokerThatHasAnotherAddressNow(@TempDir Path home) {
         try (var moving = new ConsoleCluster(home)) {
             moving.createTopic("kept", 1);
-            String id = moving.http().json("/api/v1/topics/kept/messages", "x").requireString("offsetMsgId");
+            String id =
+                    moving.http()
+                            .json("/api/v1/topics/kept/messages", "x")
+                            .requireString("offsetMsgId");
 
             moving.stopBroker("broker-a");
             moving.startBroker("broker-a");
@@ -321,7 +324,10 @@ class MessagePagesTest {
         traffic.send("fleeting", "old");
         var tail = new Tail(cluster.admin(), "fleeting", it -> true, 200, true);
 
-        cluster.admin().cluster().masters().forEach(it -> cluster.admin().topics().delete(it.address(), "fleeting"));
+        cluster.admin()
+                .cluster()
+                .masters()
+                .forEach(it -> cluster.admin().topics().delete(it.address(), "fleeting"));
         cluster.admin().topics().deleteRoute("", "fleeting");
         assertFalse(tail.next().hasArrivals());
         cluster.createTopic("fleeting", 1);
