@@ -18,6 +18,7 @@ import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.flow.FlowFeature;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.growth.GrowthFeature;
+import io.apogeemq.broker.inspect.InspectFeature;
 import io.apogeemq.broker.lag.LagFeature;
 import io.apogeemq.broker.lock.LockFeature;
 import io.apogeemq.broker.metrics.MetricsFeature;
@@ -196,6 +197,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             new BackupFeature(host, follower.tables());
             new BrokerAdminFeature(host, topics, stats, delays, follower, roles);
             var lag = new LagFeature(host, topics, groups, offsets, stats, delays);
+            new InspectFeature(host, topics, groups, offsets, stats, flow, lag);
             new GroupAdminFeature(host, state, topics, groups, offsets, pulls, stats);
 
             // Clients come last and leave first. Nothing below declares a request.
