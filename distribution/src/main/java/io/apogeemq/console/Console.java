@@ -117,8 +117,8 @@ public final class Console implements AutoCloseable {
     private Site build() {
         Set<String> hosts = new HashSet<>(config.hosts());
         hosts.add(config.bindAddress());
-        var all = new Site(new Guard(policy(), hosts), nameServers);
         AdminClient admin = AdminClient.connect(nameServers);
+        var all = new Site(new Guard(policy(), hosts), nameServers);
         all.onClose(admin::close);
         Cached<GroupDirectory> groups = all.cached(FRESH, () -> GroupDirectory.read(admin));
         Cached<BrokerDirectory> brokers = all.cached(FRESH, new BrokerCensus(admin)::take);

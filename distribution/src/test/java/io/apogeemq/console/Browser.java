@@ -102,8 +102,12 @@ public final class Browser implements AutoCloseable {
                 });
     }
 
-    /** Presses keys wherever the focus is. */
+    /** Presses keys wherever the focus is, once the page's scripts have run. */
     public void press(CharSequence... keys) {
+        Deadline.await(
+                POLL,
+                () -> succeeds(() -> "complete".equals(driver.executeScript("return document.readyState"))),
+                () -> "still loading " + driver.getCurrentUrl());
         new Actions(driver).sendKeys(keys).perform();
     }
 

@@ -1,24 +1,161 @@
 package io.apogeemq.console;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.message.Message;
+import io.apogeemq.console.frame.Link;
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.remoting.server.TestPorts;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
 
-/** The frame in a real browser. */
+/** The frame, the overview, topics and brokers in a real browser. */
 class ConsoleJourneysTest {
-    @Test
-    void switchesTheLanguage(@TempDir Path home) {
-        try (var browser = new Browser();
-                var cluster = new ConsoleCluster(home)) {
-            browser.open(cluster.console().url() + "/nothing");
-            browser.awaitText("h1", "Not found");
+    private static final String HOSTILE = "<img/src=x/onerror=alert(1)>\"'</td>";
 
-            browser.click("#language");
+    private static Browser browser;
+    private static ConsoleCluster cluster;
 
-            browser.awaitText("h1", "未找到");
-            browser.screenshot(Path.of("target/screenshots/problem.png"));
-            browser.assertNoErrors();
-            cluster.http().json("/api/v1/openapi.json");
+    @BeforeAll
+    static void start(@TempDir Path home) {
+        browser = new Browser();
+        cluster = new ConsoleCluster(home);
+    }
+
+    @AfterAll
+    static void stop() {
+        if (browser != null) { // else the tests were skipped
+            browser.close();
+            cluster.close();
         }
+    }
+
+    @AfterEach
+    void noScriptFailedAndNoPolicyWasViolated() {
+        browser.assertNoErrors();
+    }
+
+    @Test
+    void aBrokerDiesAndReturnsWhileThePageIsOpen() {
+        cluster.startBroker("broker-b");
+        open("/");
+        browser.awaitText("#figures", "2 / 2");
+        browser.await(".chart canvas", charts -> charts.size() == 2);
+        browser.click("#traffic-table summary");
+
+        cluster.stopBroker("broker-b");
+
+        browser.awaitText("#verdict", "A broker is down");
+        browser.awaitText("#verdict a", "broker-b");
+        browser.awaitText("#figures", "1 / 2");
+
+        cluster.startBroker("broker-b");
+
+        browser.awaitText("#figures", "2 / 2");
+        assertFalse(browser.texts("#verdict").get(0).contains("is down"));
+        assertFalse(browser.texts("#traffic-table tbody tr").isEmpty(), "the table stays open");
+        assertEquals("SUMMARY", browser.driver().executeScript("return document.activeElement.tagName"));
+    }
+
+    @Test
+    void createsFindsAndDeletesATopic() {
+        cluster.createTopic("other", 1);
+        open("/brokers");
+        browser.press("gt");
+        browser.awaitText("h1", "Topics");
+
+        browser.type("#filter", "OTH");
+        browser.await("#topics tbody th", List.of("other")::equals);
+        browser.driver().switchTo().activeElement().sendKeys(Keys.SHIFT, Keys.TAB);
+        browser.press(Keys.ENTER);
+        browser.press("no good", Keys.ENTER);
+        browser.awaitText(".form-error", "no good");
+        browser.type("[name=topic]", "invoices", Keys.ENTER);
+        browser.awaitText("h1", "invoices");
+        browser.awaitText("#toast", "was created");
+
+        browser.press("/", "voice", Keys.ENTER);
+        browser.awaitText("h1", "Search: voice");
+        browser.press("j", Keys.ENTER);
+        browser.click(".tabs a[href$=settings]");
+        browser.click("[data-open=delete]");
+        browser.type("[name=confirm]", "invoice", Keys.ENTER);
+        assertTrue(cluster.admin().topics().findRoute("invoices").isPresent());
+        browser.press("s", Keys.ENTER);
+        browser.awaitText("#toast", "was deleted");
+
+        assertFalse(browser.texts("#topics tbody th").contains("invoices"));
+        assertTrue(cluster.admin().topics().findRoute("invoices").isEmpty());
+    }
+
+    @Test
+    void keepsLanguageAndThemeFromPageToPage() {
+        browser.preferDark(false);
+        open("/?minutes=60");
+
+        browser.click("#theme");
+        browser.click("#language");
+
+        browser.awaitText("h1", "概览");
+        assertEquals(List.of("1 小时"), browser.texts(".ranges [aria-current]"));
+        open("/topics");
+        browser.awaitText("html[data-theme=dark][lang=zh-CN] h1", "主题");
+        browser.driver().manage().deleteAllCookies();
+    }
+
+    @Test
+    void namesAndClientIdsStayText() {
+        cluster.createTopic("hostile", 1);
+        try (var connections =
+                        ClientConnections.builder()
+                                .nameServers(cluster.nameServers())
+                                .instanceName(HOSTILE)
+                                .build();
+                var producer = Producer.builder().connections(connections).group("shop").build()) {
+            producer.send(Message.builder("hostile").body("x").build());
+            Deadline.await(
+                    () -> cluster.http().text("/api/v1/topics/hostile/producers").contains("shop"),
+                    () -> "the producer is not listed");
+
+            open("/topics/hostile/producers");
+            browser.awaitText("#producers td", HOSTILE);
+            browser.type("#search", HOSTILE, Keys.ENTER);
+            browser.awaitText("h1", HOSTILE);
+            open(Link.broker(HOSTILE).url());
+            browser.awaitText("#problem", HOSTILE);
+
+            assertEquals(List.of(), browser.texts("main img"));
+        }
+    }
+
+    @Test
+    void saysWhenTheConsoleIsGoneAndGoesOnWhenItIsBack() {
+        var config = ConsoleConfig.onLoopback(TestPorts.next());
+        try (Console first = cluster.startConsole(config)) {
+            browser.open(first.url() + "/brokers");
+        }
+
+        browser.type("#filter", "broker");
+        browser.awaitText("#stale", "does not answer");
+
+        try (Console second = cluster.startConsole(config)) {
+            browser.type("#filter", "broker-a");
+            browser.await("#stale", List::isEmpty);
+            assertEquals(second.url() + "/brokers?q=broker-a", browser.driver().getCurrentUrl());
+        }
+    }
+
+    private static void open(String path) {
+        browser.open(cluster.console().url() + path);
     }
 }

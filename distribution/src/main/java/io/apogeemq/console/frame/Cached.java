@@ -41,51 +41,35 @@ public final class Cached<T> {
 
     /** The value; throws what reading it threw. */
     public T get() {
-        return get(MAX_WAIT)
-                .orElseThrow(
-                        () -> new HttpError(504, "the cluster takes long to answer; try again"));
+        return soon().orElseGet(this::current);
     }
 
     /** The value if there is one in a moment, for pages that can do without it at first. */
     public Optional<T> soon() {
-        return get(Duration.ZERO);
+        CompletableFuture<T> usable;
+        CompletableFuture<T> coming;
+        long restOfMomentNanos;
+        synchronized (this) {
+            coming = reading();
+            usable = isYoungerThan(maxAge.plus(MAX_STALENESS)) ? last : coming;
+            restOfMomentNanos = nextNanos + MOMENT.toNanos() - System.nanoTime();
+        }
+        return await(coming, restOfMomentNanos).or(() -> await(usable, 0));
+    }
+
+    /** The value, however long it takes to read one that is not too old. */
+    public T current() {
+        return await(reading(), MAX_WAIT.toNanos())
+                .orElseThrow(
+                        () -> new HttpError(504, "the cluster takes long to answer; try again"));
     }
 
     /** Starts reading if the value is too old, so that several can be read at once. */
     public void prepare() {
         synchronized (this) {
-            if (last == null || System.nanoTime() - lastNanos >= maxAge.toNanos()) {
+            if (!isYoungerThan(maxAge)) {
                 startReading();
             }
-        }
-    }
-
-    private Optional<T> get(Duration patience) {
-        CompletableFuture<T> usable;
-        CompletableFuture<T> coming;
-        long restOfMomentNanos;
-        synchronized (this) {
-            prepare();
-            long ageNanos = System.nanoTime() - lastNanos;
-            usable = ageNanos < maxAge.plus(MAX_STALENESS).toNanos() ? last : null;
-            coming = next == null ? last : next;
-            restOfMomentNanos = nextNanos + MOMENT.toNanos() - System.nanoTime();
-        }
-        try {
-            try {
-                long waitNanos =
-                        Math.max(restOfMomentNanos, usable == null ? patience.toNanos() : 0);
-                return Optional.of(coming.get(waitNanos, TimeUnit.NANOSECONDS));
-            } catch (TimeoutException slow) {
-                return usable == null ? Optional.empty() : Optional.of(usable.get());
-            }
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException failure
-                    ? failure
-                    : new IllegalStateException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw stopping();
         }
     }
 
@@ -94,6 +78,30 @@ public final class Cached<T> {
         synchronized (this) {
             last = null;
             next = null;
+        }
+    }
+
+    private synchronized CompletableFuture<T> reading() {
+        prepare();
+        return next == null ? last : next;
+    }
+
+    private boolean isYoungerThan(Duration age) {
+        return last != null && System.nanoTime() - lastNanos < age.toNanos();
+    }
+
+    private static <T> Optional<T> await(CompletableFuture<T> value, long nanos) {
+        try {
+            return Optional.of(value.get(nanos, TimeUnit.NANOSECONDS));
+        } catch (TimeoutException slow) {
+            return Optional.empty();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException failure
+                    ? failure
+                    : new IllegalStateException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw stopping();
         }
     }
 

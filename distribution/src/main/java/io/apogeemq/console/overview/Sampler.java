@@ -18,13 +18,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fills the history, once for all visitors. The lag of all groups costs brokers more than their
- * status, so it is read less often while nobody looks at the charts.
+ * status, so with many groups it is read less often while nobody looks at the charts.
  *
  * <p>Threads: its own; {@link #watched} from any.
  */
 final class Sampler {
     private static final Logger log = LoggerFactory.getLogger(Sampler.class);
     private static final Duration UNWATCHED_INTERVAL = Duration.ofSeconds(30);
+    private static final int MANY_GROUPS = 500;
 
     private final History history;
     private final Cached<BrokerDirectory> brokers;
@@ -86,7 +87,14 @@ final class Sampler {
     }
 
     private void sample() {
-        BrokerDirectory all = brokers.get();
+        boolean readsGroups =
+                isWatched
+                        || lastGroups.filter(it -> it.groups().size() > MANY_GROUPS).isEmpty()
+                        || System.nanoTime() - lastGroupsNanos > UNWATCHED_INTERVAL.toNanos();
+        if (readsGroups) {
+            groups.prepare();
+        }
+        BrokerDirectory all = brokers.current();
         List<String> up =
                 all.brokers().stream()
                         .filter(broker -> broker.state() == Broker.State.UP)
@@ -96,11 +104,9 @@ final class Sampler {
             lastUp = up;
             onChange.run();
         }
-        if (isWatched
-                || lastGroups.isEmpty()
-                || System.nanoTime() - lastGroupsNanos > UNWATCHED_INTERVAL.toNanos()) {
+        if (readsGroups) {
             isWatched = false;
-            lastGroups = Optional.of(groups.get());
+            lastGroups = Optional.of(groups.current());
             lastGroupsNanos = System.nanoTime();
         }
         history.add(

@@ -1,0 +1,67 @@
+package io.apogeemq.console.frame;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.apogeemq.common.concurrent.Workers;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class CachedTest {
+    private final Queue<Runnable> readings = new ArrayDeque<>();
+    private final AtomicInteger reads = new AtomicInteger();
+    private final Workers byHand =
+            new Workers() {
+                @Override
+                public boolean tryExecute(Runnable task) {
+                    return readings.add(task);
+                }
+
+                @Override
+                public void execute(Runnable task) {
+                    readings.add(task);
+                }
+
+                @Override
+                public void close() {}
+            };
+
+    @Test
+    void visitorsShareOneReadingAndGetTheLastValueWhileItIsSlow() {
+        var cached = new Cached<>(Duration.ZERO, reads::incrementAndGet, byHand);
+        assertEquals(Optional.empty(), cached.soon());
+        readings.remove().run();
+
+        assertEquals(1, cached.get());
+        assertEquals(1, cached.get());
+
+        assertEquals(1, readings.size());
+    }
+
+    @Test
+    void aReadingFromBeforeAChangeIsNotKept() {
+        var cached = new Cached<>(Duration.ofHours(1), reads::incrementAndGet, byHand);
+        cached.prepare();
+
+        cached.forget();
+        readings.remove().run();
+
+        assertEquals(Optional.empty(), cached.soon());
+        readings.remove().run();
+        assertEquals(2, cached.get());
+    }
+
+    @Test
+    void aFailureIsKeptLikeAValue() {
+        var cached = new Cached<>(Duration.ofHours(1), () -> 1 / reads.getAndIncrement(), byHand);
+        cached.prepare();
+        readings.remove().run();
+
+        assertThrows(ArithmeticException.class, cached::get);
+        assertEquals(0, readings.size());
+    }
+}
