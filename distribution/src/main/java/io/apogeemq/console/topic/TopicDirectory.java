@@ -74,7 +74,8 @@ public record TopicDirectory(List<Topic> topics, List<String> clusters, List<Str
         if (TopicName.isDeadLetter(topic)) {
             return Topic.Kind.DEAD_LETTER;
         }
-        return TopicName.isSystem(topic) || ownTopics.contains(topic)
+        // RocketMQ adds topics of this kind from release to release.
+        return topic.startsWith("RMQ_SYS_") || TopicName.isSystem(topic) || ownTopics.contains(topic)
                 ? Topic.Kind.SYSTEM
                 : Topic.Kind.APPLICATION;
     }
