@@ -22,6 +22,7 @@ import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
@@ -99,7 +100,7 @@ class ConsoleSafetyTest {
     @Test
     void offLoopbackNoAnswerHasTheContentOfAMessage() {
         Http outside = outside();
-        int withContentOnLoopback = 0;
+        List<String> withContentOnLoopback = new ArrayList<>();
 
         for (String topic : List.of("orders", "%DLQ%billing", "RMQ_SYS_TRACE_TOPIC")) {
             for (String path : paths("GET", topic)) {
@@ -107,12 +108,15 @@ class ConsoleSafetyTest {
                     HttpResponse<String> answer = outside.get(url);
                     assertNotEquals(500, answer.statusCode(), url);
                     assertFalse(hasContent(answer), url);
+                    var inside = cluster.http().get(url);
+                    if (hasContent(inside)) {
+                        withContentOnLoopback.add(url);
+                    }
                 }
-                withContentOnLoopback += hasContent(cluster.http().get(path)) ? 1 : 0;
             }
         }
 
-        assertTrue(withContentOnLoopback > 5, "the test must be able to see content");
+        assertTrue(withContentOnLoopback.size() > 10, () -> "the test sees content only in " + withContentOnLoopback);
     }
 
     @Test
