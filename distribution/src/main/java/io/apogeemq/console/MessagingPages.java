@@ -1,13 +1,49 @@
 package io.apogeemq.console;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.console.deadletter.DeadLetterGroupsPage;
+import io.apogeemq.console.deadletter.DeadLetterPages;
 import io.apogeemq.console.frame.Cached;
 import io.apogeemq.console.frame.Site;
 import io.apogeemq.console.group.GroupDirectory;
+import io.apogeemq.console.group.GroupListPage;
+import io.apogeemq.console.group.GroupPages;
+import io.apogeemq.console.group.ResetPages;
+import io.apogeemq.console.message.MessageFinder;
+import io.apogeemq.console.message.MessagePages;
+import io.apogeemq.console.message.SearchPages;
+import io.apogeemq.console.message.SendPages;
+import io.apogeemq.console.message.TailPages;
+import io.apogeemq.console.pending.CopyJobPages;
+import io.apogeemq.console.pending.TimerPages;
+import io.apogeemq.console.pending.TransactionPages;
+import java.util.List;
 
 /** The list of the features about messages and their consumers. */
 final class MessagingPages {
     private MessagingPages() {}
 
-    static void declare(Site site, AdminClient admin, Cached<GroupDirectory> groups) {}
+    static void declare(Site site, AdminClient admin, Cached<GroupDirectory> groups) {
+        List.of("message", "group", "deadletter", "pending").forEach(site::texts);
+        site.stylesheet("messaging.css");
+        site.script("tail.js");
+        site.script("selection.js");
+
+        var finder = new MessageFinder(admin);
+        new SearchPages(site, finder);
+        new TailPages(site, admin);
+        new SendPages(site, admin);
+        new MessagePages(site, admin, finder);
+
+        new GroupListPage(site, groups);
+        new GroupPages(site, admin, groups);
+        new ResetPages(site, admin, groups);
+
+        new DeadLetterGroupsPage(site, admin, finder, groups);
+        new DeadLetterPages(site, admin, finder, groups);
+
+        new TimerPages(site, admin);
+        new TransactionPages(site, admin, finder);
+        new CopyJobPages(site, admin);
+    }
 }

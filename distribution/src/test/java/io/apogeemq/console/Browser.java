@@ -106,7 +106,13 @@ public final class Browser implements AutoCloseable {
     public void press(CharSequence... keys) {
         Deadline.await(
                 POLL,
-                () -> succeeds(() -> "complete".equals(driver.executeScript("return document.readyState"))),
+                () ->
+                        succeeds(
+                                () ->
+                                        "complete"
+                                                .equals(
+                                                        driver.executeScript(
+                                                                "return document.readyState"))),
                 () -> "still loading " + driver.getCurrentUrl());
         new Actions(driver).sendKeys(keys).perform();
     }

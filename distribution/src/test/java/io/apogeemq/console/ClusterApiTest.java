@@ -84,9 +84,13 @@ class ClusterApiTest {
 
         assertEquals(2, created.arrayOrEmpty("brokers").size());
         assertProblem(409, "exists", api.post("/topics", "{\"topic\":\"once\",\"queues\":1}"));
-        var settings = api.json("/topics/once/settings").arrayOrEmpty("brokers").toObjects(it -> it);
-        assertEquals(List.of(8, 8), settings.stream().map(it -> it.requireInt("readQueueNums")).toList());
-        assertEquals("FIFO", settings.get(0).requireObject("attributes").requireString("message.type"));
+        var settings =
+                api.json("/topics/once/settings").arrayOrEmpty("brokers").toObjects(it -> it);
+        assertEquals(
+                List.of(8, 8),
+                settings.stream().map(it -> it.requireInt("readQueueNums")).toList());
+        assertEquals(
+                "FIFO", settings.get(0).requireObject("attributes").requireString("message.type"));
     }
 
     @Test
@@ -106,7 +110,8 @@ class ClusterApiTest {
     @Test
     void saysWhatIsWrongWithAnInput() {
         assertProblem(400, "did you mean 'queues'", api.post("/topics", "topic=t&queus=1"));
-        assertProblem(400, "from 1 to 65536", api.post("/topics", "{\"topic\":\"t\",\"queues\":0}"));
+        assertProblem(
+                400, "from 1 to 65536", api.post("/topics", "{\"topic\":\"t\",\"queues\":0}"));
         assertProblem(400, "a b", api.post("/topics", "{\"topic\":\"a b\"}"));
         assertProblem(400, "at byte", api.post("/topics", "{\"topic\":"));
         assertProblem(400, "an array", api.post("/topics", "{\"topic\":[]}"));
@@ -143,7 +148,8 @@ class ClusterApiTest {
 
     @Test
     void showsTheSettingsOfTheMemberThatIsAskedFor() {
-        JsonObject values = api.json("/brokers/broker-a/settings?id=1&q=role").requireObject("values");
+        JsonObject values =
+                api.json("/brokers/broker-a/settings?id=1&q=role").requireObject("values");
 
         assertEquals("SLAVE", values.requireString("brokerRole"));
         assertFalse(values.has("brokerName"));
@@ -175,7 +181,11 @@ class ClusterApiTest {
 
     private static void assertProblem(int status, String part, HttpResponse<String> answer) {
         assertEquals(status, answer.statusCode(), answer::body);
-        assertEquals("application/problem+json", answer.headers().firstValue("Content-Type").orElseThrow());
-        assertTrue(WireJson.object(answer.body()).requireString("detail").contains(part), answer::body);
+        assertEquals(
+                "application/problem+json",
+                answer.headers().firstValue("Content-Type").orElseThrow());
+        assertTrue(
+                WireJson.object(answer.body()).requireString("detail").contains(part),
+                answer::body);
     }
 }

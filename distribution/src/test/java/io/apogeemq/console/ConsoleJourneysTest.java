@@ -64,7 +64,8 @@ class ConsoleJourneysTest {
         browser.awaitText("#figures", "2 / 2");
         assertFalse(browser.texts("#verdict").get(0).contains("is down"));
         assertFalse(browser.texts("#traffic-table tbody tr").isEmpty(), "the table stays open");
-        assertEquals("SUMMARY", browser.driver().executeScript("return document.activeElement.tagName"));
+        assertEquals(
+                "SUMMARY", browser.driver().executeScript("return document.activeElement.tagName"));
     }
 
     @Test

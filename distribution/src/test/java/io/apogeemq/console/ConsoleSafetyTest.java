@@ -69,7 +69,11 @@ class ConsoleSafetyTest {
             messageId = producer.send(message.build()).messageId();
             producer.send(message.deliverAfter(Duration.ofHours(1)).build());
             Deadline.await(
-                    () -> cluster.admin().topics().findRoute("%DLQ%" + consumer.group()).isPresent(),
+                    () ->
+                            cluster.admin()
+                                    .topics()
+                                    .findRoute("%DLQ%" + consumer.group())
+                                    .isPresent(),
                     () -> "no dead letter");
         }
     }
@@ -87,7 +91,8 @@ class ConsoleSafetyTest {
                 HttpResponse<String> answer = cluster.http().get(path, "Accept-Language", language);
 
                 assertTrue(answer.statusCode() < 500, () -> path + ": " + answer.body());
-                String policy = answer.headers().firstValue("Content-Security-Policy").orElseThrow();
+                String policy =
+                        answer.headers().firstValue("Content-Security-Policy").orElseThrow();
                 assertTrue(policy.startsWith("default-src 'none'") && !policy.contains("unsafe"));
                 assertFalse(
                         answer.body().matches("(?s).*<[^<>]* (style|on[a-z]+|hx-on[^=]*)=.*")
@@ -104,7 +109,8 @@ class ConsoleSafetyTest {
 
         for (String topic : List.of("orders", "%DLQ%billing", "RMQ_SYS_TRACE_TOPIC")) {
             for (String path : paths("GET", topic)) {
-                for (String url : List.of(path, path + "?topic=" + Link.to(topic).url().substring(1))) {
+                for (String url :
+                        List.of(path, path + "?topic=" + Link.to(topic).url().substring(1))) {
                     HttpResponse<String> answer = outside.get(url);
                     assertNotEquals(500, answer.statusCode(), url);
                     assertFalse(hasContent(answer), url);
@@ -116,7 +122,9 @@ class ConsoleSafetyTest {
             }
         }
 
-        assertTrue(withContentOnLoopback.size() > 10, () -> "the test sees content only in " + withContentOnLoopback);
+        assertTrue(
+                withContentOnLoopback.size() > 10,
+                () -> "the test sees content only in " + withContentOnLoopback);
     }
 
     @Test
@@ -134,7 +142,8 @@ class ConsoleSafetyTest {
                                 cluster.http().post(path, CREATION, "Origin", "http://127.0.0.1:1"),
                                 cluster.http().post(path, CREATION, "Origin", "null"),
                                 cluster.http().post(path, CREATION, "Sec-Fetch-Site", "same-site"),
-                                cluster.http().post(path, "topic=planted", "User-Agent", "Mozilla/4"))
+                                cluster.http()
+                                        .post(path, "topic=planted", "User-Agent", "Mozilla/4"))
                         .forEach(answer -> assertEquals(403, answer.statusCode(), path));
             }
         }
@@ -148,7 +157,8 @@ class ConsoleSafetyTest {
         String site = "Sec-Fetch-Site";
         String use = "Sec-Fetch-Dest";
 
-        assertEquals(200, cluster.http().get("/", site, "cross-site", use, "document").statusCode());
+        assertEquals(
+                200, cluster.http().get("/", site, "cross-site", use, "document").statusCode());
         assertEquals(403, cluster.http().get("/", site, "cross-site", use, "image").statusCode());
         assertEquals(403, cluster.http().get("/", "Origin", "http://other.test").statusCode());
     }
@@ -169,9 +179,29 @@ class ConsoleSafetyTest {
         System.out.println("seed " + seed);
         var random = new Random(seed);
         List<String> names =
-                List.of("q", "page", "pageSize", "sort", "id", "minutes", "kind", "from", "lang", "done");
+                List.of(
+                        "q",
+                        "page",
+                        "pageSize",
+                        "sort",
+                        "id",
+                        "minutes",
+                        "kind",
+                        "from",
+                        "lang",
+                        "done");
         List<String> values =
-                List.of("", "-", "-1", "0", "2147483647", "9".repeat(30), "{0}'", "\0\r\n", "𝒳", "<b>");
+                List.of(
+                        "",
+                        "-",
+                        "-1",
+                        "0",
+                        "2147483647",
+                        "9".repeat(30),
+                        "{0}'",
+                        "\0\r\n",
+                        "𝒳",
+                        "<b>");
 
         for (String path : paths("GET", "orders")) {
             for (int i = 0; i < 3; i++) {
@@ -192,7 +222,8 @@ class ConsoleSafetyTest {
 
     private static boolean hasContent(HttpResponse<String> answer) {
         return answer.body().contains(SECRET.substring(0, 10))
-                || answer.body().contains(Base64.getEncoder().encodeToString(SECRET.getBytes(UTF_8)));
+                || answer.body()
+                        .contains(Base64.getEncoder().encodeToString(SECRET.getBytes(UTF_8)));
     }
 
     /** The paths of all routes, but those of streams that never end. */

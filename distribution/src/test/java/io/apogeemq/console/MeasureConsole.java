@@ -33,11 +33,13 @@ public final class MeasureConsole {
     public static void main(String[] args) throws InterruptedException {
         fill(args[0], Integer.parseInt(args[2]), Integer.parseInt(args[3]));
         var console = new Http(args[1]);
-        System.out.printf(Locale.ROOT, "The first page after the start: %.0f ms%n%n", millis(console, "/"));
+        System.out.printf(
+                Locale.ROOT, "The first page after the start: %.0f ms%n%n", millis(console, "/"));
         for (int i = 0; i < 3; i++) {
             PAGES.forEach(page -> millisAfterAChange(console, page));
         }
-        System.out.println("| page | while it is open, median / worst | with empty caches, median / worst |");
+        System.out.println(
+                "| page | while it is open, median / worst | with empty caches, median / worst |");
         System.out.println("|---|---|---|");
         for (String page : PAGES) {
             List<Double> open = new ArrayList<>();
@@ -47,7 +49,8 @@ public final class MeasureConsole {
                 Thread.sleep(UNTIL_CACHES_ARE_OLD_MILLIS);
                 open.add(millis(console, page));
             }
-            System.out.println("| `" + page + "` | " + figures(open) + " | " + figures(empty) + " |");
+            System.out.println(
+                    "| `" + page + "` | " + figures(open) + " | " + figures(empty) + " |");
         }
     }
 
@@ -55,10 +58,17 @@ public final class MeasureConsole {
     private static void fill(String nameServer, int topics, int groups) {
         try (var admin = AdminClient.connect(nameServer);
                 var producer = Producer.builder().nameServers(nameServer).group("fill").build()) {
-            BrokerContents broker = admin.cluster().contents(admin.cluster().masters().get(0).address());
+            BrokerContents broker =
+                    admin.cluster().contents(admin.cluster().masters().get(0).address());
             broker.updateTopics(
                     IntStream.range(0, topics)
-                            .mapToObj(i -> TopicConfig.of("topic-" + i, QUEUES, QUEUES, QueuePermission.READ_WRITE))
+                            .mapToObj(
+                                    i ->
+                                            TopicConfig.of(
+                                                    "topic-" + i,
+                                                    QUEUES,
+                                                    QUEUES,
+                                                    QueuePermission.READ_WRITE))
                             .toList());
             broker.updateGroups(
                     IntStream.range(0, groups)
@@ -89,6 +99,10 @@ public final class MeasureConsole {
 
     private static String figures(List<Double> millis) {
         Collections.sort(millis);
-        return String.format(Locale.ROOT, "%.0f / %.0f ms", millis.get(millis.size() / 2), Collections.max(millis));
+        return String.format(
+                Locale.ROOT,
+                "%.0f / %.0f ms",
+                millis.get(millis.size() / 2),
+                Collections.max(millis));
     }
 }

@@ -27,7 +27,8 @@ class TextsTest {
 
         assertEquals(keys(english), keys(chinese));
         for (String key : keys(english)) {
-            assertEquals(arguments(english.getProperty(key)), arguments(chinese.getProperty(key)), key);
+            assertEquals(
+                    arguments(english.getProperty(key)), arguments(chinese.getProperty(key)), key);
         }
     }
 
@@ -66,7 +67,8 @@ class TextsTest {
 
     private static List<Path> files(Path folder, String ending) throws IOException {
         try (Stream<Path> all = Files.walk(folder)) {
-            return all.filter(it -> Files.isRegularFile(it) && it.toString().endsWith(ending)).toList();
+            return all.filter(it -> Files.isRegularFile(it) && it.toString().endsWith(ending))
+                    .toList();
         }
     }
 }

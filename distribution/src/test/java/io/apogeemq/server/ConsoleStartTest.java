@@ -40,7 +40,8 @@ class ConsoleStartTest {
             var answer = new Http(console.url()).get("/");
 
             assertNotEquals("http://127.0.0.1:" + taken.getLocalPort(), console.url());
-            assertTrue(warnings.get(0).endsWith("so it is at " + console.url()), warnings::toString);
+            assertTrue(
+                    warnings.get(0).endsWith("so it is at " + console.url()), warnings::toString);
             assertEquals(503, answer.statusCode());
             assertTrue(answer.body().contains("no NameServer answered"), answer::body);
         }

@@ -75,7 +75,9 @@ public record TopicDirectory(List<Topic> topics, List<String> clusters, List<Str
             return Topic.Kind.DEAD_LETTER;
         }
         // RocketMQ adds topics of this kind from release to release.
-        return topic.startsWith("RMQ_SYS_") || TopicName.isSystem(topic) || ownTopics.contains(topic)
+        return topic.startsWith("RMQ_SYS_")
+                        || TopicName.isSystem(topic)
+                        || ownTopics.contains(topic)
                 ? Topic.Kind.SYSTEM
                 : Topic.Kind.APPLICATION;
     }

@@ -34,7 +34,8 @@ class TypedTimeTest {
     }
 
     @Property(tries = 300)
-    void neverThrows(@ForAll @NumericChars @Chars({'-', '+', ':', ' ', 'T', 'Z', 'd'}) String text) {
+    void neverThrows(
+            @ForAll @NumericChars @Chars({'-', '+', ':', ' ', 'T', 'Z', 'd'}) String text) {
         assertTrue(parse(text).isEmpty() || !text.isBlank());
     }
 

@@ -34,7 +34,9 @@ class HistoryTest {
 
         assertEquals(
                 List.of(10_000L, 20_000L),
-                history.points(Duration.ofMinutes(15), 20_000).stream().map(Sample::millis).toList());
+                history.points(Duration.ofMinutes(15), 20_000).stream()
+                        .map(Sample::millis)
+                        .toList());
     }
 
     private void add(long millis, double inTps) {

@@ -23,7 +23,10 @@ class ConsoleOnApacheIT {
         try (var apache = new ApacheServers(folder);
                 var console = Console.start(ConsoleConfig.onLoopback(0), apache.nameServers());
                 var producer =
-                        Producer.builder().nameServers(apache.nameServers()).group("shop").build()) {
+                        Producer.builder()
+                                .nameServers(apache.nameServers())
+                                .group("shop")
+                                .build()) {
             var http = new Http(console.url());
 
             http.json("/api/v1/topics", "topic=orders&queues=2&messageType=normal");
