@@ -82,6 +82,7 @@ final class GroupProcessor {
             heartbeats.onHeartbeat(header, reply.connection());
         }
         if (!reply.isWanted()) {
+            succeed(reply, MasterHeader.NONE, null); // not sent, but counted in the metrics
             return;
         }
         read(
