@@ -17,7 +17,13 @@ import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
 import io.apogeemq.common.message.Message;
+import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.e2e.replication.BrokerGroup;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.namesrv.RegisterTopicRequestHeader;
+import io.apogeemq.remoting.protocol.route.QueueData;
+import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.server.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,8 +31,6 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -127,8 +131,7 @@ class DoctorTest {
         try (BrokerGroup second = new BrokerGroup(directory.resolve("second"));
                 Patient both = new Patient(servers.nameServers() + ";" + second.nameServers());
                 Patient half = new Patient(servers.nameServers() + ";" + down);
-                Patient none = new Patient(down);
-                Patient other = new Patient(second.nameServers())) {
+                Patient none = new Patient(down)) {
             servers.start("a");
             Finding finding = both.found(Kind.NAMESERVERS_DISAGREE);
             assertSays(finding, second.nameServers() + " lacks brokers", "group#0@");
@@ -139,25 +142,20 @@ class DoctorTest {
             servers.stop("a");
             servers.start("a", "namesrvAddr=" + servers.nameServers() + ";" + second.nameServers());
             both.examined();
-            both.createTopic("Orders", 1);
-            both.examined();
-            Supplier<Diagnosis> afterDeletion =
-                    () -> {
-                        other.admin()
-                                .topics()
-                                .deleteRoute("Cluster", "Orders"); // until the next registration
-                        return new Doctor(both.admin()).examine();
-                    };
+            TopicRouteData ghost =
+                    TopicRouteData.of(
+                            List.of(new QueueData("group", 1, 1, QueuePermission.READ_WRITE, 0)),
+                            List.of());
+            RemotingCommand register =
+                    RemotingCommand.request(
+                            RequestCode.REGISTER_TOPIC_IN_NAMESRV,
+                            new RegisterTopicRequestHeader("Ghost"),
+                            ghost.toJson());
+            both.admin().connections().oneway(second.nameServers(), register);
             assertSays(
-                    Patient.await(
-                                    afterDeletion,
-                                    it ->
-                                            Patient.kinds(it)
-                                                    .equals(Set.of(Kind.NAMESERVERS_DISAGREE)))
-                            .findings()
-                            .get(0),
-                    second.nameServers() + " lacks topics",
-                    "Orders");
+                    both.found(Kind.NAMESERVERS_DISAGREE),
+                    servers.nameServers() + " lacks topics",
+                    "Ghost");
         }
     }
 
