@@ -23,6 +23,8 @@
         <failover.rounds>1</failover.rounds>
         <!-- Whether MetricsLikeApacheIT runs. -->
         <metrics.apache>false</metrics.apache>
+        <!-- Whether MessagingOnApacheIT runs. -->
+        <console.apache>false</console.apache>
         <!-- Whether GrowthIT runs. -->
         <growth.live>false</growth.live>
         <!-- Whether the tests of deploy/ run. They need Helm, Docker Compose and systemd-analyze. -->
@@ -364,6 +366,7 @@
                                 <manyBrokers.full>${manyBrokers.full}</manyBrokers.full>
                                 <failover.rounds>${failover.rounds}</failover.rounds>
                                 <metrics.apache>${metrics.apache}</metrics.apache>
+                                <console.apache>${console.apache}</console.apache>
                                 <growth.live>${growth.live}</growth.live>
                                 <deployment.tools>${deployment.tools}</deployment.tools>
                                 <dedup.kills>${dedup.kills}</dedup.kills>
@@ -392,6 +395,7 @@
                 <manyBrokers.full>true</manyBrokers.full>
                 <failover.rounds>10</failover.rounds>
                 <metrics.apache>true</metrics.apache>
+                <console.apache>true</console.apache>
                 <growth.live>true</growth.live>
                 <deployment.tools>true</deployment.tools>
                 <dedup.kills>20</dedup.kills>
