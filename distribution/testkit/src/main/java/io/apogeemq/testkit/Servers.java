@@ -7,12 +7,8 @@ import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.remoting.client.Caller;
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.transport.EventLoops;
-import io.apogeemq.remoting.transport.TransportWarmUp;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
@@ -68,7 +63,6 @@ final class Servers implements AutoCloseable {
             stops.push(this::deleteDirectory);
             EventLoops loops = new EventLoops("embedded-broker-io", 1, EventLoops.Transport.NIO);
             stops.push(loops::close);
-            stops.push(warmUp(loops)::join);
             machine = new FastForwardMachine(Machine.of(loops));
 
             var listening = Map.of("bindAddress", LOOPBACK, "listenPort", "0");
@@ -88,16 +82,6 @@ final class Servers implements AutoCloseable {
             close();
             throw e;
         }
-    }
-
-    /** Most of a first start is class loading; another core can do that of the libraries. */
-    private static CompletableFuture<Void> warmUp(EventLoops loops) {
-        return CompletableFuture.runAsync(
-                () -> {
-                    WireJson.object("{\"sample\":[1]}");
-                    TransportWarmUp.run(loops, RemotingCommand.request(0, CommandHeader.EMPTY));
-                },
-                task -> new Thread(task, "embedded-broker-warm-up").start());
     }
 
     private BrokerConfig brokerConfig(Map<String, String> settings) {
