@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.broker.lag.GroupDriver;
+import io.apogeemq.broker.metrics.Samples;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -75,6 +77,26 @@ class StoreTroubleTest {
                             new QueryConsumerOffsetRequestHeader("new", "T", 0, true));
 
             assertEquals(ResponseCode.SYSTEM_ERROR, answer.code());
+        }
+    }
+
+    @Test
+    void reportsTheLagOfOtherTopicsWhenAQueueCannotBeRead() {
+        AtomicBoolean isBroken = new AtomicBoolean();
+        try (BrokerFixture broker = new BrokerFixture(unreadableQueues(isBroken), directory)) {
+            var group = new GroupDriver(broker, "CG").create();
+            for (String topic : List.of("T", "empty")) {
+                broker.createTopic(topic, 1, 6);
+                group.commit(topic, 0, 0);
+            }
+            group.fill("T", 0, 1);
+            broker.restart();
+            isBroken.set(true);
+
+            Samples scrape = new Samples(broker.broker());
+
+            assertEquals(List.of(0.0), scrape.values("rocketmq_consumer_lag_messages"));
+            assertEquals("backlogs", broker.status().get("apogee.failingTasks"));
         }
     }
 

@@ -21,6 +21,7 @@ import io.apogeemq.remoting.protocol.lag.TopicLag;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.retention.RetentionTask;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -132,6 +133,7 @@ final class LagCalculator {
     List<Backlog> backlogs(boolean byQueue) {
         retries.ifPresent(WaitingRetries::refresh);
         List<Backlog> all = new ArrayList<>();
+        UncheckedIOException failure = null;
         for (String group : groups.names()) {
             ConsumerGroup members = consumers.find(group);
             if (members.isBroadcasting()) {
@@ -144,12 +146,17 @@ final class LagCalculator {
             for (String topic : consumed) {
                 boolean isRetry = topic.equals(retryTopic);
                 long waiting = isRetry ? waitingIn(topic) : 0;
-                topics.find(topic)
-                        .map(it -> backlog(group, it, members.hasMembers(), waiting, byQueue))
-                        .filter(it -> !isRetry || hasRetried || it.messages() > 0)
-                        .ifPresent(all::add);
+                try {
+                    topics.find(topic)
+                            .map(it -> backlog(group, it, members.hasMembers(), waiting, byQueue))
+                            .filter(it -> !isRetry || hasRetried || it.messages() > 0)
+                            .ifPresent(all::add);
+                } catch (UncheckedIOException e) { // one bad file must not hide the other topics
+                    failure = e;
+                }
             }
         }
+        store.failingTasks().completed("backlogs", failure);
         return all;
     }
 
