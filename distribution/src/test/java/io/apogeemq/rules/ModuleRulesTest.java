@@ -102,7 +102,7 @@ class ModuleRulesTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
-                        "io.apogeemq.admin..", "io.apogeemq.server..", "io.apogeemq.logging..")
+                        "io.apogeemq.admin..", "io.apogeemq.console..", "io.apogeemq.http..", "io.apogeemq.monitoring..", "io.apogeemq.server..", "io.apogeemq.logging..")
                 .check(ours);
     }
 
@@ -130,7 +130,7 @@ class ModuleRulesTest {
 
     @Test
     void packagesOfAModuleFormNoCycle() {
-        for (String module : new String[] {"common", "store", "namesrv", "broker", "client"}) {
+        for (String module : new String[] {"common", "store", "namesrv", "broker", "client", "console"}) {
             slices().matching("io.apogeemq." + module + ".(*)..")
                     .should()
                     .beFreeOfCycles()
