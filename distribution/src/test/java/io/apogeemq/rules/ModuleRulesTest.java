@@ -102,7 +102,12 @@ class ModuleRulesTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
-                        "io.apogeemq.admin..", "io.apogeemq.console..", "io.apogeemq.http..", "io.apogeemq.monitoring..", "io.apogeemq.server..", "io.apogeemq.logging..")
+                        "io.apogeemq.admin..",
+                        "io.apogeemq.console..",
+                        "io.apogeemq.http..",
+                        "io.apogeemq.monitoring..",
+                        "io.apogeemq.server..",
+                        "io.apogeemq.logging..")
                 .check(ours);
     }
 
@@ -130,7 +135,8 @@ class ModuleRulesTest {
 
     @Test
     void packagesOfAModuleFormNoCycle() {
-        for (String module : new String[] {"common", "store", "namesrv", "broker", "client", "console"}) {
+        for (String module :
+                new String[] {"common", "store", "namesrv", "broker", "client", "console"}) {
             slices().matching("io.apogeemq." + module + ".(*)..")
                     .should()
                     .beFreeOfCycles()
