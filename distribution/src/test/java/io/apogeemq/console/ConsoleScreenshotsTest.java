@@ -1,5 +1,6 @@
 package io.apogeemq.console;
 
+import io.apogeemq.e2e.Deadline;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -37,7 +38,8 @@ class ConsoleScreenshotsTest {
                 var isDone = new AtomicBoolean();
                 var more = CompletableFuture.runAsync(() -> shop.tradeUntil(isDone::get));
                 try {
-                    pages(id).forEach((name, path) -> photograph(browser, cluster, name, path));
+                    pages(id, redriveSlowly(cluster))
+                            .forEach((name, path) -> photograph(browser, cluster, name, path));
                 } finally {
                     isDone.set(true);
                     more.get(1, TimeUnit.MINUTES);
@@ -46,19 +48,32 @@ class ConsoleScreenshotsTest {
         }
     }
 
-    private static Map<String, String> pages(String messageId) {
+    /** Returns the id of a dead letter. */
+    private static String redriveSlowly(ConsoleCluster cluster) {
+        Http http = cluster.http();
+        String letters = "/api/v1/topics/%25DLQ%25billing/messages";
+        Deadline.await(() -> http.get(letters).body().contains("msgId"), () -> "no dead letter");
+        http.json("/api/v1/dlq/billing/redrives", "all=true&rate=1");
+        return Traffic.column(http.json(letters), "messages", "offsetMsgId").get(0);
+    }
+
+    private static Map<String, String> pages(String messageId, String letterId) {
         Map<String, String> pages = new LinkedHashMap<>();
         pages.put("overview", "/?minutes=15");
         pages.put("tail", "/topics/orders/tail");
         pages.put("message", "/messages/" + messageId + "?topic=orders");
+        pages.put("message-dead", "/messages/" + letterId);
+        pages.put("messages-found", "/messages?id=" + messageId);
+        pages.put("dlq-found", "/dlq?id=" + letterId);
+        pages.put("groups-preview", "/groups/warehouse-export/reset?topic=orders&to=latest");
         pages.put("search", "/search?q=order");
         for (String path :
                 ("topics topics/orders topics/orders/messages topics/orders/send"
                                 + " topics/orders/consumers topics/orders/producers"
                                 + " topics/orders/settings topics/orders/route messages groups"
-                                + " groups/warehouse-export groups/billing/members"
+                                + " groups/warehouse-export groups/billing/members groups/billing/settings"
                                 + " groups/warehouse-export/reset dlq dlq/billing brokers"
-                                + " brokers/broker-a brokers/broker-a/status timers transactions"
+                                + " brokers/broker-a brokers/broker-a/status timers transactions transactions/given-up"
                                 + " copy-jobs topics/unknown")
                         .split(" ", -1)) {
             pages.put(path.replace('/', '-'), "/" + path);
@@ -83,8 +98,8 @@ class ConsoleScreenshotsTest {
                 browser.await("tbody tr", rows -> !rows.isEmpty());
             }
             browser.screenshot(FOLDER.resolve(name + ".png"));
-            if (!browser.texts("main [data-open]").isEmpty() && look.equals("light")) {
-                browser.click("main [data-open]");
+            if (!browser.texts("main [data-open]:enabled").isEmpty() && look.equals("light")) {
+                browser.click("main [data-open]:enabled");
                 browser.screenshot(FOLDER.resolve(name + "-dialog.png"));
             }
             browser.assertNoErrors();
