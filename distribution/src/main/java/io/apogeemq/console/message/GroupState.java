@@ -1,6 +1,5 @@
 package io.apogeemq.console.message;
 
-
 /**
  * What has become of a message in one group.
  *
