@@ -32,7 +32,7 @@ class SimulationTest {
 
     /** Rare orders of faults, after which consumers once skipped messages or logs differed. */
     @ParameterizedTest
-    @ValueSource(longs = {454, 485, 1013, 1752, 2164, 3065, 4171})
+    @ValueSource(longs = {196, 454, 485, 1013, 1752, 2164, 3065, 4171})
     void lostMessagesMakeNoConsumerSkipOthers(long seed) {
         Scenario.play(seed, false);
     }

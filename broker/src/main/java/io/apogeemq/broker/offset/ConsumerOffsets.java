@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -43,6 +44,7 @@ public final class ConsumerOffsets {
     }
 
     private final QueueEnds queueEnds;
+    private volatile QueueEnds clientEnds; // written by: role
     private final ConcurrentMap<String, ConcurrentMap<String, TopicPositions>> byGroup =
             new ConcurrentHashMap<>();
     private final Set<String> restartedGroups = ConcurrentHashMap.newKeySet();
@@ -52,6 +54,12 @@ public final class ConsumerOffsets {
     /** Without offsets. */
     public ConsumerOffsets(QueueEnds queueEnds) {
         this.queueEnds = requireNonNull(queueEnds, "queueEnds");
+        this.clientEnds = queueEnds;
+    }
+
+    /** Commits of clients beyond these ends are refused. */
+    void limitClientsTo(QueueEnds ends) {
+        clientEnds = ends;
     }
 
     /** The committed offset, or {@link #NO_OFFSET}. Hot. */
@@ -84,7 +92,8 @@ public final class ConsumerOffsets {
         if (position != null && offset == position.committed() && !position.isResetPending()) {
             return position.commit(offset, client, false); // unchanged: the common case
         }
-        if (offset > queueEnds.maxOffset(topic, queueId)) {
+        QueueEnds ends = Objects.equals(client, QueuePosition.NO_CLIENT) ? queueEnds : clientEnds;
+        if (offset > ends.maxOffset(topic, queueId)) {
             return CommitResult.REFUSED_BEYOND_END;
         }
         if (position == null) {

@@ -62,6 +62,8 @@ public final class OffsetFeature {
             topics.configs().addDependent(new TopicOffsets(committed, store));
             groups.configs().saveThoseWith(committed::hasGroup);
         }
+        // What a slave does not show yet may differ from what the consumer has read elsewhere.
+        committed.limitClientsTo(host.isMaster() ? store::nextOffset : store::maxOffset);
         consumers = groups.consumers();
         truncation = openTruncation(host, takeover, groups);
 
