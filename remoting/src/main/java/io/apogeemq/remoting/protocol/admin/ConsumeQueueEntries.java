@@ -41,7 +41,7 @@ public record ConsumeQueueEntries(
             long physicalOffset, int recordBytes, long tagsCode, boolean matches, String note)
             implements JsonBody {
 
-        static Entry read(JsonObject in) {
+        public static Entry read(JsonObject in) {
             return new Entry(
                     in.requireLong("physicOffset"),
                     in.requireInt("physicSize"),

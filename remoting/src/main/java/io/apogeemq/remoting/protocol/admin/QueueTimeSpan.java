@@ -2,6 +2,7 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.MessageQueueJson;
 import java.util.List;
@@ -25,6 +26,15 @@ public record QueueTimeSpan(
     /** The body of the reply. */
     public static JsonBody body(List<QueueTimeSpan> spans) {
         return out -> out.beginObject().objects("consumeTimeSpanSet", spans).endObject();
+    }
+
+    public static QueueTimeSpan read(JsonObject in) {
+        return new QueueTimeSpan(
+                MessageQueueJson.read(in.requireObject("messageQueue")),
+                in.requireLong("minTimeStamp"),
+                in.requireLong("maxTimeStamp"),
+                in.requireLong("consumeTimeStamp"),
+                in.requireLong("delayTime"));
     }
 
     @Override

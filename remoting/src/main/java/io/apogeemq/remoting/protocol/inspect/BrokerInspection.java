@@ -24,7 +24,7 @@ public record BrokerInspection(List<TopicLag> expiring, List<Arrivals> givenUp, 
     /** @param quietMillis since the newest message was stored */
     public record Arrivals(String topic, long inHour, long stored, long quietMillis)
             implements JsonBody {
-        static Arrivals read(JsonObject in) {
+        public static Arrivals read(JsonObject in) {
             return new Arrivals(
                     in.requireString("topic"),
                     in.requireLong("inHour"),

@@ -37,7 +37,7 @@ public record GroupInspection(
             subscriptions = List.copyOf(subscriptions);
         }
 
-        static Member read(JsonObject in) {
+        public static Member read(JsonObject in) {
             return new Member(
                     in.requireString("clientId"),
                     in.requireString("address"),
@@ -61,7 +61,7 @@ public record GroupInspection(
     /** @param leftMillis until it expires, unless it is renewed */
     public record Lock(String topic, int queueId, String clientId, long leftMillis)
             implements JsonBody {
-        static Lock read(JsonObject in) {
+        public static Lock read(JsonObject in) {
             return new Lock(
                     in.requireString("topic"),
                     in.requireInt("queueId"),
@@ -97,7 +97,7 @@ public record GroupInspection(
             stalls = List.copyOf(stalls);
         }
 
-        static Topic read(JsonObject in) {
+        public static Topic read(JsonObject in) {
             return new Topic(
                     in.requireString("name"),
                     in.booleanOr("paused", false),
@@ -135,7 +135,7 @@ public record GroupInspection(
             tags = List.copyOf(tags);
         }
 
-        static FilterTrial read(JsonObject in) {
+        public static FilterTrial read(JsonObject in) {
             return new FilterTrial(
                     in.booleanOr("matched", false),
                     in.requireLong("skipped"),
@@ -158,7 +158,7 @@ public record GroupInspection(
      * @param millis the group has been at this offset for at least so long
      */
     public record Stall(int queueId, long queueOffset, long millis) implements JsonBody {
-        static Stall read(JsonObject in) {
+        public static Stall read(JsonObject in) {
             return new Stall(
                     in.requireInt("queueId"),
                     in.requireLong("queueOffset"),

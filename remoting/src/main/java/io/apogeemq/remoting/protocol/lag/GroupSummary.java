@@ -82,7 +82,7 @@ public record GroupSummary(
                 .member("paused", isPaused)
                 .member("broadcasting", isBroadcasting)
                 .member("deadLetters", deadLetters.count);
-        if (deadLetters.count > 0) {
+        if (!deadLetters.equals(Letters.NONE)) {
             out.member("oldestDeadLetterMillis", deadLetters.oldestMillis)
                     .member("newestDeadLetterMillis", deadLetters.newestMillis);
         }

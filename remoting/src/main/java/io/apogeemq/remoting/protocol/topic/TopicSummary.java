@@ -49,7 +49,7 @@ public record TopicSummary(
     @Override
     public void write(JsonOut out) {
         out.beginObject().member("messages", messages).member("perm", perm);
-        if (putTps > 0) {
+        if (Double.compare(putTps, 0) != 0) {
             out.member("putTps", putTps);
         }
         out.member("read", readQueues)
