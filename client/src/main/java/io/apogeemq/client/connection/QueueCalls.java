@@ -34,7 +34,7 @@ public final class QueueCalls {
         Optional<BrokerData> broker =
                 connections
                         .routes()
-                        .cached(queue.topic())
+                        .cachedForSending(queue.topic())
                         .flatMap(route -> route.broker(queue.brokerName()));
         if (broker.isEmpty()) {
             return Optional.empty();

@@ -28,7 +28,7 @@ final class Recall {
                                                         + " of the message's receipt"));
         return connections
                 .routes()
-                .route(topic)
+                .routeForSending(topic) // its first message may just have created the topic
                 .thenCompose(
                         route ->
                                 new QueueCalls(connections)
