@@ -113,7 +113,9 @@ public final class RedrivePages {
 
     private Redrives start(Call call, Order order) {
         Selection selection = order.selection();
-        if (order.id().isEmpty() && selection.isAll() && !order.all()) {
+        // A search for a blank id would find the newest dead letter.
+        if (order.id().stream().anyMatch(String::isBlank)
+                || (order.id().isEmpty() && selection.isAll() && !order.all())) {
             throw new HttpError(400, call.ui().t("dlq.nothingSelected"));
         }
         if (order.id().size() > MAX_IDS) {

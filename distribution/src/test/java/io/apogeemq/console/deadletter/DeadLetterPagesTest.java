@@ -92,6 +92,7 @@ class DeadLetterPagesTest {
         String redrives = "/api/v1/dlq/naming/redrives";
 
         assertEquals(400, http.post(redrives, "").statusCode());
+        assertEquals(400, http.post(redrives, "id=+").statusCode());
         assertEquals(400, http.post(redrives, "all=true&topic=naming").statusCode());
         assertEquals(404, http.post(redrives, "id=" + sent.messageId() + "&id=other").statusCode());
         assertEquals(List.of(), rows(http.json(redrives), "redrives"));
