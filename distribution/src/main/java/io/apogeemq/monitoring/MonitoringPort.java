@@ -80,7 +80,8 @@ public final class MonitoringPort implements AutoCloseable {
         try {
             http.start(host, values.isSet(portKey) ? values.intOf(portKey) : defaultPort);
         } catch (HttpPortUnavailable e) {
-            if (values.isSet(portKey)) {
+            // Files that were saved from printed settings repeat the default.
+            if (values.isSet(portKey) && values.intOf(portKey) != defaultPort) {
                 throw new Unavailable(e);
             }
             log.warn("no metrics and health checks: {}; {}", e.getMessage(), ADVICE);

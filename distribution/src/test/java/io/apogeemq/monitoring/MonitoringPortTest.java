@@ -130,6 +130,7 @@ class MonitoringPortTest {
     void aTakenPortIsAnErrorOnlyIfTheOperatorChoseIt() throws IOException {
         try (var taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             open(taken.getLocalPort());
+            open(taken.getLocalPort(), "metricsPromExporterPort=" + taken.getLocalPort());
             assertEquals(Optional.empty(), port.url());
 
             var refusal =

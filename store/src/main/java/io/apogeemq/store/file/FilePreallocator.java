@@ -32,7 +32,7 @@ public final class FilePreallocator implements AutoCloseable {
     /** Larger, since each costs a commit of the file system's journal. */
     private static final int FORCED_STEP_BYTES = 2 << 20;
 
-    private static final long PAUSE_NANOS_PER_BYTE = 100; // 10 MB a second
+    private static final long PAUSE_NANOS_PER_BYTE = 100; // 20 MB/s: two turns a pause
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The state of the log, as the preallocator needs it. */
