@@ -112,8 +112,7 @@ public final class Producer implements AutoCloseable {
         this.registration = connections.registerProducer(config.group());
         try {
             WarmUp.run(connections, config, uniqueKeys);
-        } catch (RuntimeException
-                | LinkageError e) { // such as a compression library that is missing
+        } catch (RuntimeException | LinkageError e) { // such as a missing compression library
             registration.close();
             sender.close();
             if (owned) {

@@ -17,12 +17,14 @@ import java.util.concurrent.CompletionStage;
 public interface SendInterceptor {
 
     /**
-     * Returns the message to send. If this throws, nothing is sent, and the send fails with that
-     * exception.
+     * Returns the message to send; the properties that make it a transaction, a request or a reply are
+     * put back if it lacks them. If this throws, nothing is sent, and the send fails with that
+     * exception; {@code request} and {@code reply} have it as the cause.
      *
      * @param outcome completes before the application learns the result: with the receipt (of the
-     *     whole batch; none after a one-way send) or the failure. Callbacks may run on a client thread
-     *     and must not block; their exceptions do not affect the send
+     *     whole batch; none after a one-way send) or the failure. Only the reply to a request may come
+     *     sooner. Callbacks may run on a client thread and must not block; their exceptions do not
+     *     affect the send
      */
     Message intercept(Message message, CompletionStage<Optional<SendReceipt>> outcome);
 }

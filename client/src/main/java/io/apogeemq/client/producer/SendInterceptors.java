@@ -3,6 +3,7 @@ package io.apogeemq.client.producer;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.common.message.Message;
+import io.apogeemq.common.message.PropertyKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,17 @@ import java.util.function.Function;
  * <p>Threads: immutable.
  */
 final class SendInterceptors {
+    /** They make a message a transaction, a request or a reply. */
+    private static final List<String> KEPT =
+            List.of(
+                    PropertyKeys.TRANSACTION_PREPARED,
+                    PropertyKeys.PRODUCER_GROUP,
+                    PropertyKeys.CHECK_IMMUNITY_TIME_IN_SECONDS,
+                    PropertyKeys.CORRELATION_ID,
+                    PropertyKeys.REPLY_TO_CLIENT,
+                    PropertyKeys.TTL,
+                    PropertyKeys.MESSAGE_TYPE);
+
     private final List<SendInterceptor> interceptors;
 
     SendInterceptors(List<SendInterceptor> interceptors) {
@@ -101,7 +113,19 @@ final class SendInterceptors {
                                 interceptor.intercept(message, this),
                                 "an interceptor returned null, not the message to send");
             }
-            return message;
+            return isEmpty() ? message : withKept(original, message);
         }
+    }
+
+    /** A transactional message without its mark would be delivered even after a rollback. */
+    private static Message withKept(Message original, Message replacement) {
+        Message message = replacement;
+        for (String name : KEPT) {
+            Optional<String> value = original.property(name);
+            if (value.isPresent() && !message.properties().has(name)) {
+                message = message.withProperties(message.properties().with(name, value.get()));
+            }
+        }
+        return message;
     }
 }

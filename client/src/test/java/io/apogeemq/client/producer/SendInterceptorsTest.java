@@ -3,6 +3,7 @@ package io.apogeemq.client.producer;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +12,8 @@ import io.apogeemq.client.error.ClientException;
 import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
 import io.apogeemq.common.message.Message;
+import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.time.Duration;
@@ -89,6 +92,31 @@ class SendInterceptorsTest {
         assertEquals(List.of("stored"), outcomes);
         assertEquals(2, broker.sends().size());
         broker.sends().forEach(send -> assertTrue(send.properties().contains("marks\1ab\2")));
+    }
+
+    @Test
+    void aReplacedMessageStaysATransactionOrARequest() {
+        builder.interceptor((it, outcome) -> Message.of(it.topic(), it.body()));
+
+        try (TransactionProducer producer =
+                TransactionProducer.builder()
+                        .sending(builder)
+                        .checker(half -> TransactionState.UNKNOWN)
+                        .build()) {
+            producer.send(ORDER, id -> TransactionState.UNKNOWN);
+        }
+        try (Producer producer = builder.build()) {
+            producer.requestAsync(ORDER, Duration.ofSeconds(20));
+            await().atMost(20, SECONDS).until(() -> broker.sends().size() == 2);
+        }
+
+        MessageProperties half = MessageProperties.parse(broker.sends().get(0).properties());
+        assertEquals("true", half.getOr(PropertyKeys.TRANSACTION_PREPARED, ""));
+        assertEquals("shop", half.getOr(PropertyKeys.PRODUCER_GROUP, ""));
+        assertFalse(half.has("marks"));
+        MessageProperties request = MessageProperties.parse(broker.sends().get(1).properties());
+        assertTrue(request.has(PropertyKeys.CORRELATION_ID));
+        assertTrue(request.has(PropertyKeys.REPLY_TO_CLIENT));
     }
 
     @Test
