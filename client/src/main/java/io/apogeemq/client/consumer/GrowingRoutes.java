@@ -16,8 +16,9 @@ import java.util.function.Supplier;
  *
  * <p>Each master creates a topic when it gets the first message, and a retry topic when it gets the
  * first heartbeat. Producers send to all masters that create topics until their next refresh, 30
- * seconds at most. So a topic is watched while it is missing, and for a minute after the start or a
- * change of route if it lacks such a master.
+ * seconds at most. So for a minute after the start or a change of route, a topic is watched if it is
+ * missing or lacks such a master. A missing topic may never come, and every NameServer is asked for it:
+ * after that minute only every five seconds.
  *
  * <p>Threads: {@link #refresh} on the client's timer; {@link #onRouteChanged} on any.
  */
@@ -25,13 +26,16 @@ final class GrowingRoutes {
     static final Duration PERIOD = Duration.ofSeconds(1);
 
     private static final Duration WATCH_TIME = Duration.ofMinutes(1);
+    private static final int PERIODS_UNWATCHED = 5;
 
     private final RouteCache routes;
     private final Supplier<Set<String>> topics;
     private final Clock clock;
     private volatile long changedNanos;
-    private CompletableFuture<Set<String>>
-            creators; // of this watch, or null; confined to the timer
+    private long periods; // confined to the timer
+
+    /** Of this watch, or null; confined to the timer. */
+    private CompletableFuture<Set<String>> creators;
 
     GrowingRoutes(RouteCache routes, Supplier<Set<String>> topics, Clock clock) {
         this.routes = routes;
@@ -53,12 +57,20 @@ final class GrowingRoutes {
         } else if (creators == null || creators.isCompletedExceptionally()) {
             creators = routes.brokersThatCreateTopics();
         }
+        boolean looksForMissing = isWatching || ++periods % PERIODS_UNWATCHED == 0;
         for (String topic : subscribed) {
             Optional<TopicRoute> route = routes.cached(topic);
-            if (route.isEmpty() || (isWatching && mayGrow(route.get(), subscribed))) {
+            if (route.isEmpty()
+                    ? looksForMissing && mayAppear(topic, subscribed)
+                    : isWatching && mayGrow(route.get(), subscribed)) {
                 routes.refresh(topic); // a change starts a rebalance
             }
         }
+    }
+
+    /** Without any route, no broker gets the heartbeat that creates a retry topic. */
+    private boolean mayAppear(String topic, Set<String> subscribed) {
+        return !TopicName.isRetry(topic) || !brokersOf(subscribed).isEmpty();
     }
 
     private boolean mayGrow(TopicRoute route, Set<String> subscribed) {
