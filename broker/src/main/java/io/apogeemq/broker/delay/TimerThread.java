@@ -34,10 +34,9 @@ public final class TimerThread implements AutoCloseable {
     private final LogThrottle failures;
     private final FailingTasks failing;
     private final Loop loop;
-    private long
-            startMillis; // time of day at the start, by the clock's present setting; confined to
 
-    // timer
+    /** Time of day at the start, by the clock's present setting; confined to the thread. */
+    private long startMillis;
 
     public TimerThread(Clock clock, Loops loops, FailingTasks failing) {
         this.failing = failing;
