@@ -21,7 +21,11 @@ import org.junit.jupiter.api.Test;
 
 @WithEmbeddedBroker(
         topics = {"levels", "timers", "payments", "ordered"},
-        settings = {"timerMaxDelaySec=31536000", "transactionCheckInterval=3600000"})
+        settings = {
+            "timerMaxDelaySec=31536000",
+            "transactionCheckInterval=3600000",
+            "transactionCheckMax=10000" // every step asks, however slow the answer is
+        })
 class AdvanceClockTest {
     private final EmbeddedBroker broker;
 
@@ -61,7 +65,7 @@ class AdvanceClockTest {
             assertEquals(0, broker.messageCount("payments"));
 
             broker.advanceClockUntil(
-                    Duration.ofMinutes(1), () -> broker.messageCount("payments") > 0);
+                    Duration.ofSeconds(1), () -> broker.messageCount("payments") > 0);
         }
     }
 
