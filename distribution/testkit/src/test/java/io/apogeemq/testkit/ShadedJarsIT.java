@@ -1,6 +1,8 @@
 package io.apogeemq.testkit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.message.CompressionType;
@@ -11,7 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
@@ -33,6 +38,22 @@ class ShadedJarsIT {
                         CLIENT,
                         "io/apogeemq/(client|common|remoting|shaded)/.*"
                                 + "|META-INF/native/libio_apogeemq_shaded_netty_.*"));
+    }
+
+    @Test
+    void haveTheLicenceAndNameWhatTheyBundle() throws IOException {
+        Pattern library = Pattern.compile("META-INF/maven/(?:[^/]*\\.)?([^/.]+)/.*");
+        for (String jar : List.of(KIT, CLIENT)) {
+            try (ZipFile zip = new ZipFile(jar)) {
+                assertNotNull(zip.getEntry("META-INF/LICENSE"), jar);
+                byte[] text = zip.getInputStream(zip.getEntry("META-INF/NOTICE.txt")).readAllBytes();
+                String notice = new String(text, UTF_8).toLowerCase(Locale.ROOT);
+                zip.stream()
+                        .map(entry -> library.matcher(entry.getName()))
+                        .filter(Matcher::matches)
+                        .forEach(it -> assertTrue(notice.contains(it.group(1)), it.group()));
+            }
+        }
     }
 
     @Test
