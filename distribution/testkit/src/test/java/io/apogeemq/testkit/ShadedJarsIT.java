@@ -46,7 +46,8 @@ class ShadedJarsIT {
         for (String jar : List.of(KIT, CLIENT)) {
             try (ZipFile zip = new ZipFile(jar)) {
                 assertNotNull(zip.getEntry("META-INF/LICENSE"), jar);
-                byte[] text = zip.getInputStream(zip.getEntry("META-INF/NOTICE.txt")).readAllBytes();
+                byte[] text =
+                        zip.getInputStream(zip.getEntry("META-INF/NOTICE.txt")).readAllBytes();
                 String notice = new String(text, UTF_8).toLowerCase(Locale.ROOT);
                 zip.stream()
                         .map(entry -> library.matcher(entry.getName()))
