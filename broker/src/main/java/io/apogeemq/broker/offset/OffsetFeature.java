@@ -62,8 +62,13 @@ public final class OffsetFeature {
             topics.configs().addDependent(new TopicOffsets(committed, store));
             groups.configs().saveThoseWith(committed::hasGroup);
         }
-        // What a slave does not show yet may differ from what the consumer has read elsewhere.
-        committed.limitClientsTo(host.isMaster() ? store::nextOffset : store::maxOffset);
+        // A slave's unconfirmed tail may differ from what the consumer has read at another member.
+        boolean isSlave = !host.isMaster();
+        committed.limitClientsTo(
+                (topic, queueId) ->
+                        isSlave && store.hasUnconfirmedTail()
+                                ? 0
+                                : store.nextOffset(topic, queueId));
         consumers = groups.consumers();
         truncation = openTruncation(host, takeover, groups);
 
