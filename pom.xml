@@ -24,10 +24,13 @@
         <module>store</module>
         <module>namesrv</module>
         <module>broker</module>
+        <module>broker/grpc</module>
         <module>client</module>
         <module>client/shaded</module>
         <module>distribution/src/test/peers/rocketmq5</module>
         <module>distribution/src/test/peers/rocketmq4</module>
+        <module>distribution/src/test/peers/sdk</module>
+        <module>distribution/src/test/peers/sdk-old</module>
         <module>distribution</module>
         <module>distribution/testkit</module>
     </modules>
@@ -51,6 +54,9 @@
         <jte.version>3.2.5</jte.version>
         <htmx.version>2.0.10</htmx.version>
         <uplot.version>1.6.30</uplot.version>
+        <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
+        <grpc.version>1.85.1</grpc.version>
+        <protobuf.version>4.36.2</protobuf.version>
 
         <junit.version>6.1.3</junit.version>
         <awaitility.version>4.3.0</awaitility.version>
@@ -63,6 +69,9 @@
         <postgresql.version>42.7.13</postgresql.version>
         <rocketmq5.version>5.5.0</rocketmq5.version>
         <rocketmq4.version>4.9.8</rocketmq4.version>
+        <!-- RocketMQ's Java SDK for gRPC. The newest one also supplies the protocol's definition. -->
+        <sdk.version>5.2.2</sdk.version>
+        <sdk-old.version>5.0.8</sdk-old.version>
         <kafka.version>4.4.0</kafka.version>
         <!-- What applications have beside our jars: the libraries of Apache's client 4.9, and Spring. -->
         <rocketmq4.netty.version>4.1.65.Final</rocketmq4.netty.version>
@@ -139,6 +148,11 @@
             </dependency>
             <dependency>
                 <groupId>io.apogeemq</groupId>
+                <artifactId>apogeemq-grpc</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.apogeemq</groupId>
                 <artifactId>apogeemq-client</artifactId>
                 <version>${project.version}</version>
             </dependency>
@@ -192,6 +206,24 @@
                 <version>${prometheus.version}</version>
                 <type>pom</type>
                 <scope>import</scope>
+            </dependency>
+            <dependency>
+                <groupId>org.snakeyaml</groupId>
+                <artifactId>snakeyaml-engine</artifactId>
+                <version>${snakeyaml-engine.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.grpc</groupId>
+                <artifactId>grpc-bom</artifactId>
+                <version>${grpc.version}</version>
+                <type>pom</type>
+                <scope>import</scope>
+            </dependency>
+            <dependency>
+                <!-- gRPC and its Guava differ. -->
+                <groupId>com.google.errorprone</groupId>
+                <artifactId>error_prone_annotations</artifactId>
+                <version>2.50.0</version>
             </dependency>
             <dependency>
                 <groupId>org.apache.ratis</groupId>

@@ -36,6 +36,11 @@
             <artifactId>prometheus-metrics-model</artifactId>
         </dependency>
         <dependency>
+            <!-- Reads plain_acl.yml. -->
+            <groupId>org.snakeyaml</groupId>
+            <artifactId>snakeyaml-engine</artifactId>
+        </dependency>
+        <dependency>
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-api</artifactId>
         </dependency>

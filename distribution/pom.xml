@@ -61,6 +61,10 @@
         </dependency>
         <dependency>
             <groupId>io.apogeemq</groupId>
+            <artifactId>apogeemq-grpc</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.apogeemq</groupId>
             <artifactId>apogeemq-client</artifactId>
         </dependency>
         <dependency>
@@ -143,7 +147,7 @@
             <type>test-jar</type>
             <scope>test</scope>
         </dependency>
-        <!-- The peers run in processes of their own; these two only have Maven build them first. -->
+        <!-- The peers run in processes of their own; these only have Maven build them first. -->
         <dependency>
             <groupId>io.apogeemq</groupId>
             <artifactId>apogeemq-peer-rocketmq5</artifactId>
@@ -160,6 +164,32 @@
         <dependency>
             <groupId>io.apogeemq</groupId>
             <artifactId>apogeemq-peer-rocketmq4</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.apogeemq</groupId>
+            <artifactId>apogeemq-peer-sdk</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.apogeemq</groupId>
+            <artifactId>apogeemq-peer-sdk-old</artifactId>
             <version>${project.version}</version>
             <type>pom</type>
             <scope>test</scope>
@@ -259,11 +289,11 @@
                     <excludedGroups>io\.apogeemq</excludedGroups>
                     <failOnMissing>true</failOnMissing>
                     <failOnBlacklist>true</failOnBlacklist>
-                    <includedLicenses>Apache-2.0|MIT|0BSD|BSD-2-Clause|CC0-1.0|EPL-2.0|LGPL-2.1-only</includedLicenses>
+                    <includedLicenses>Apache-2.0|MIT|0BSD|BSD-2-Clause|BSD-3-Clause|CC0-1.0|EPL-2.0|LGPL-2.1-only</includedLicenses>
                     <!-- An SPDX id, then the names that poms have for it. -->
                     <licenseMerges>
-                        <licenseMerge>Apache-2.0|Apache License, Version 2.0|The Apache Software License, Version 2.0|Apache 2|The Apache License, Version 2.0</licenseMerge>
-                        <licenseMerge>MIT|MIT License|The MIT License</licenseMerge>
+                        <licenseMerge>Apache-2.0|Apache License, Version 2.0|The Apache Software License, Version 2.0|Apache 2|Apache 2.0|The Apache License, Version 2.0</licenseMerge>
+                        <licenseMerge>MIT|MIT License|MIT license|The MIT License</licenseMerge>
                         <licenseMerge>BSD-2-Clause|BSD 2-Clause License</licenseMerge>
                         <licenseMerge>CC0-1.0|Public Domain, per Creative Commons CC0</licenseMerge>
                     </licenseMerges>
@@ -378,6 +408,8 @@
                                 <apogeemq.archive>${project.build.directory}/apogeemq-${project.version}.tar.gz</apogeemq.archive>
                                 <peer.rocketmq5.dir>${project.basedir}/src/test/peers/rocketmq5/target</peer.rocketmq5.dir>
                                 <peer.rocketmq4.dir>${project.basedir}/src/test/peers/rocketmq4/target</peer.rocketmq4.dir>
+                                <peer.sdk.dir>${project.basedir}/src/test/peers/sdk/target</peer.sdk.dir>
+                                <peer.sdk-old.dir>${project.basedir}/src/test/peers/sdk-old/target</peer.sdk-old.dir>
                             </systemPropertyVariables>
                         </configuration>
                     </execution>
