@@ -63,7 +63,7 @@ public final class MonitoringPort implements AutoCloseable {
 
     /** Opens the port of these settings, with the default of its key. */
     public void open(ConfigValues values, ConfigKey portKey) {
-        open(values, portKey, values.intOf(portKey));
+        open(values, portKey, Integer.parseInt(portKey.defaultText()));
     }
 
     /**
