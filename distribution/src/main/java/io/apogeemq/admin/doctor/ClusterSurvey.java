@@ -1,6 +1,7 @@
 package io.apogeemq.admin.doctor;
 
 import io.apogeemq.admin.doctor.ClusterFacts.ControllerFacts;
+import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.client.admin.AdminClient;
@@ -33,10 +34,12 @@ final class ClusterSurvey {
 
     private final AdminClient admin;
     private final Inspections inspections;
+    private final Fanout fanout;
     private final Clock clock;
     private final List<String> nameServers;
 
-    ClusterSurvey(ClientConnections connections) {
+    ClusterSurvey(ClientConnections connections, Fanout fanout) {
+        this.fanout = fanout;
         this.admin = AdminClient.over(connections, Asked.TIMEOUT);
         this.inspections = new Inspections(connections, Asked.TIMEOUT);
         this.clock = connections.clock();
@@ -44,25 +47,25 @@ final class ClusterSurvey {
     }
 
     ClusterFacts gather() {
-        Registry registry = Registry.ask(inspections, nameServers);
+        Registry registry = Registry.ask(fanout, inspections, nameServers);
         List<Asked<Set<String>>> topics = topics(registry.reachable());
         if (differ(registry.answers()) || differ(topics)) {
             LockSupport.parkNanos(SETTLING_TIME.toNanos());
             registry =
                     new Registry(
-                            Asked.inParallel(
+                            fanout.each(
                                     registry.answers(),
                                     it -> it.then(() -> inspections.brokersAt(it.server()))));
             topics = withoutRecentChanges(topics, topics(registry.reachable()));
         }
-        List<BrokerFacts> brokers = Asked.inParallel(registry.brokers(), this::broker);
+        List<BrokerFacts> brokers = fanout.each(registry.brokers(), this::broker);
         return new ClusterFacts(registry, topics, brokers, controllers(brokers));
     }
 
     private List<Asked<Set<String>>> topics(List<String> reachable) {
         return reachable.size() < 2
                 ? List.of()
-                : Asked.inParallel(reachable, it -> Asked.of(it, () -> inspections.topicsAt(it)));
+                : fanout.each(reachable, it -> Asked.of(it, () -> inspections.topicsAt(it)));
     }
 
     private static <T> boolean differ(List<Asked<T>> answers) {
@@ -128,15 +131,14 @@ final class ClusterSurvey {
                         .add(broker.node().brokerName());
             }
         }
-        return Asked.inParallel(
+        return fanout.each(
                 List.copyOf(namesByControllers.entrySet()),
                 it -> controllers(it.getKey(), List.copyOf(it.getValue())));
     }
 
     private ControllerFacts controllers(List<String> addresses, List<String> brokerNames) {
         List<Asked<ControllerMetadataResponseHeader>> members =
-                Asked.inParallel(
-                        addresses, it -> Asked.of(it, () -> admin.controllers().metadata(it)));
+                fanout.each(addresses, it -> Asked.of(it, () -> admin.controllers().metadata(it)));
         var asked =
                 members.stream()
                         .filter(it -> it.answer().isPresent())

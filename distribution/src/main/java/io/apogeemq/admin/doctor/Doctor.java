@@ -1,5 +1,6 @@
 package io.apogeemq.admin.doctor;
 
+import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Diagnosis;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.client.admin.AdminClient;
@@ -29,14 +30,21 @@ public final class Doctor {
                     new OldTransactions());
 
     private final ClientConnections connections;
+    private final Fanout fanout;
 
     /** Uses the connections of the client, with a timeout of its own. */
     public Doctor(AdminClient admin) {
+        this(admin, new Fanout());
+    }
+
+    /** Shares the threads of its caller. */
+    public Doctor(AdminClient admin, Fanout fanout) {
         this.connections = admin.connections();
+        this.fanout = fanout;
     }
 
     public Diagnosis examine() {
-        ClusterFacts cluster = new ClusterSurvey(connections).gather();
+        ClusterFacts cluster = new ClusterSurvey(connections, fanout).gather();
         Findings findings = new Findings();
         CHECKS.forEach(check -> check.run(cluster, findings));
         return findings.diagnosis(connections.nameServers().addresses());

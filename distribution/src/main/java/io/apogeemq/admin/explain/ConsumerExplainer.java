@@ -1,5 +1,6 @@
 package io.apogeemq.admin.explain;
 
+import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Diagnosis;
@@ -44,6 +45,7 @@ public final class ConsumerExplainer {
                     new IdleMembers());
 
     private final ClientConnections connections;
+    private final Fanout fanout;
     private final Duration patience;
 
     /** Uses the connections of the client, with a timeout of its own. */
@@ -53,7 +55,13 @@ public final class ConsumerExplainer {
 
     /** @param patience how long a message may wait, or an offset stand still, before it counts */
     public ConsumerExplainer(AdminClient admin, Duration patience) {
+        this(admin, new Fanout(), patience);
+    }
+
+    /** Shares the threads of its caller. */
+    public ConsumerExplainer(AdminClient admin, Fanout fanout, Duration patience) {
         this.connections = admin.connections();
+        this.fanout = fanout;
         this.patience = patience;
     }
 
@@ -61,6 +69,7 @@ public final class ConsumerExplainer {
         Findings findings = new Findings();
         Registry registry =
                 Registry.ask(
+                        fanout,
                         new Inspections(connections, Asked.TIMEOUT),
                         connections.nameServers().addressList());
         if (registry.reachable().isEmpty()) {
@@ -72,7 +81,8 @@ public final class ConsumerExplainer {
         } else if (group.isBlank()) { // a broker would take it for all groups
             findings.add(NoMember.unknown(group));
         } else {
-            GroupFacts facts = new GroupSurvey(connections, group, patience).gather(registry);
+            GroupFacts facts =
+                    new GroupSurvey(connections, fanout, group, patience).gather(registry);
             CHECKS.forEach(check -> check.run(facts, findings));
         }
         return findings.diagnosis(connections.nameServers().addresses());

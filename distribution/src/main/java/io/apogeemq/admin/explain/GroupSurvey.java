@@ -1,5 +1,6 @@
 package io.apogeemq.admin.explain;
 
+import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Registry;
@@ -47,10 +48,12 @@ import java.util.stream.Stream;
 final class GroupSurvey {
     private final AdminClient admin;
     private final Inspections inspections;
+    private final Fanout fanout;
     private final String group;
     private final long patienceMillis;
 
-    GroupSurvey(ClientConnections connections, String group, Duration patience) {
+    GroupSurvey(ClientConnections connections, Fanout fanout, String group, Duration patience) {
+        this.fanout = fanout;
         this.admin = AdminClient.over(connections, Asked.TIMEOUT);
         this.inspections = new Inspections(connections, Asked.TIMEOUT);
         this.group = group;
@@ -60,7 +63,7 @@ final class GroupSurvey {
     GroupFacts gather(Registry registry) {
         Map<String, BrokerNode> onePerName = new LinkedHashMap<>();
         registry.brokers().forEach(it -> onePerName.putIfAbsent(it.brokerName(), it));
-        List<BrokerView> all = Asked.inParallel(List.copyOf(onePerName.values()), this::view);
+        List<BrokerView> all = fanout.each(List.copyOf(onePerName.values()), this::view);
         var routes = routes(registry.reachable().get(0), all);
         List<BrokerView> brokers = concerned(all, routes.values());
         Map<String, Asked<ConsumerRunningInfo>> reports = reports(brokers);
@@ -189,7 +192,7 @@ final class GroupSurvey {
             }
         }
         Map<String, Asked<ConsumerRunningInfo>> reports = new TreeMap<>();
-        Asked.inParallel(
+        fanout.each(
                         List.copyOf(brokerByClient.keySet()),
                         id ->
                                 Asked.of(
@@ -208,8 +211,7 @@ final class GroupSurvey {
                         .limit(Findings.MAX_PER_KIND)
                         .toList();
         Map<MessageQueue, StalledQueue> found = new HashMap<>();
-        Asked.inParallel(blocked, it -> it.at(message(it)))
-                .forEach(it -> found.put(it.queue(), it));
+        fanout.each(blocked, it -> it.at(message(it))).forEach(it -> found.put(it.queue(), it));
         return stalls.stream().map(it -> found.getOrDefault(it.queue(), it)).toList();
     }
 

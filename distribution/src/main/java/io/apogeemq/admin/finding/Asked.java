@@ -4,11 +4,7 @@ import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.code.ResponseCode;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -16,8 +12,6 @@ import java.util.function.Supplier;
 public final class Asked<T> {
     /** Of each request. A server that is slower is in trouble, or will be reported as unchecked. */
     public static final Duration TIMEOUT = Duration.ofSeconds(3);
-
-    private static final int MAX_THREADS = 64;
 
     private final String server;
     private final T value; // null: no answer
@@ -35,29 +29,6 @@ public final class Asked<T> {
             return new Asked<>(server, question.get(), null);
         } catch (MqException e) {
             return new Asked<>(server, null, e);
-        }
-    }
-
-    /** Questions several servers at once, so that their timeouts do not add up. */
-    public static <S, R> List<R> inParallel(List<S> servers, Function<S, R> questions) {
-        if (servers.size() <= 1) {
-            return servers.stream().map(questions).toList();
-        }
-        ExecutorService threads =
-                Executors.newFixedThreadPool(
-                        Math.min(MAX_THREADS, servers.size()),
-                        task -> new Thread(task, "diagnosis"));
-        try {
-            List<CompletableFuture<R>> answers =
-                    servers.stream()
-                            .map(
-                                    it ->
-                                            CompletableFuture.supplyAsync(
-                                                    () -> questions.apply(it), threads))
-                            .toList();
-            return answers.stream().map(CompletableFuture::join).toList(); // each request times out
-        } finally {
-            threads.shutdownNow();
         }
     }
 

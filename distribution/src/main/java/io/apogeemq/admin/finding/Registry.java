@@ -1,5 +1,6 @@
 package io.apogeemq.admin.finding;
 
+import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Inspections;
 import java.util.Comparator;
@@ -17,9 +18,9 @@ public record Registry(List<Asked<List<BrokerNode>>> answers) {
         answers = List.copyOf(answers);
     }
 
-    public static Registry ask(Inspections inspections, List<String> nameServers) {
+    public static Registry ask(Fanout fanout, Inspections inspections, List<String> nameServers) {
         return new Registry(
-                Asked.inParallel(nameServers, it -> Asked.of(it, () -> inspections.brokersAt(it))));
+                fanout.each(nameServers, it -> Asked.of(it, () -> inspections.brokersAt(it))));
     }
 
     /** The NameServers that answered; the one that knows most brokers is first. */

@@ -1,6 +1,7 @@
 package io.apogeemq.console.broker;
 
 import io.apogeemq.admin.cluster.BrokerRow;
+import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
@@ -48,7 +49,7 @@ public final class BrokerCensus {
                         .map(BrokerNode::brokerName)
                         .collect(Collectors.toSet());
         List<Reply> replies =
-                Asked.inParallel(nodes, node -> ask(node, replicated.contains(node.brokerName())));
+                new Fanout().each(nodes, node -> ask(node, replicated.contains(node.brokerName())));
         Map<String, Reply> masters =
                 replies.stream()
                         .filter(reply -> reply.node().isMaster())

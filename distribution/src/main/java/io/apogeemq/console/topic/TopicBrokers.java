@@ -1,5 +1,6 @@
 package io.apogeemq.console.topic;
 
+import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.AdminClient;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ record TopicBrokers<T>(List<T> answers, List<String> problems) {
         List<String> problems = new ArrayList<>();
         List<String> addresses = admin.topics().addresses(topic, Optional.empty());
         for (Asked<T> asked :
-                Asked.inParallel(addresses, it -> Asked.of(it, () -> question.apply(it)))) {
+                new Fanout().each(addresses, it -> Asked.of(it, () -> question.apply(it)))) {
             asked.answer()
                     .ifPresentOrElse(
                             answers::add,

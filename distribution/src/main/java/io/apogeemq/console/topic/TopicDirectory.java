@@ -1,5 +1,6 @@
 package io.apogeemq.console.topic;
 
+import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
@@ -40,9 +41,16 @@ public record TopicDirectory(List<Topic> topics, List<String> clusters, List<Str
         SortedMap<String, Topic> all = new TreeMap<>();
         List<String> problems = new ArrayList<>();
         for (Asked<List<TopicSummary>> asked :
-                Asked.inParallel(
-                        addresses,
-                        it -> Asked.of(it, () -> admin.cluster().contents(it).topicSummaries()))) {
+                new Fanout()
+                        .each(
+                                addresses,
+                                it ->
+                                        Asked.of(
+                                                it,
+                                                () ->
+                                                        admin.cluster()
+                                                                .contents(it)
+                                                                .topicSummaries()))) {
             if (asked.answer().isEmpty()) {
                 problems.add(asked.server() + ": " + asked.problem());
             }
