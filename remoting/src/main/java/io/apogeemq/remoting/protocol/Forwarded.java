@@ -1,0 +1,134 @@
+package io.apogeemq.remoting.protocol;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.HeaderFields;
+import io.apogeemq.remoting.command.HeaderWriter;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.Optional;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * The client for which the gRPC gateway makes a request, as additional fields of its header. Such a
+ * request has the rights of that client, never those of the gateway. ApogeeMQ only.
+ *
+ * <p>The SDKs sign nothing but a date, so whoever has seen a signature can use it until that date is
+ * no longer {@linkplain #isRecentAt recent}.
+ *
+ * @param address the client's numeric IP address
+ * @param accessKey empty, as the other two, if the client did not sign
+ * @param dateTime the text that was signed: {@code yyyyMMdd'T'HHmmss'Z'}, or RFC 3339
+ * @param signature HMAC-SHA1 of that text in hexadecimal digits of either case
+ */
+public record Forwarded(String address, String accessKey, String dateTime, String signature) {
+    /** The field that marks a request as forwarded. */
+    public static final String ADDRESS = "ForwardedFor";
+
+    /** SDKs write their local time as if it were UTC, and time zones reach 14 hours from it. */
+    public static final Duration MAX_AGE = Duration.ofHours(15);
+
+    private static final String ACCESS_KEY = "ForwardedKey";
+    private static final String DATE_TIME = "ForwardedDate";
+    private static final String SIGNATURE = "ForwardedSignature";
+    private static final String ALGORITHM = "HmacSHA1";
+    private static final int DATE_TIME_DIGITS = 14;
+
+    public Forwarded {
+        Objects.requireNonNull(address, "address");
+        Objects.requireNonNull(accessKey, "accessKey");
+        Objects.requireNonNull(dateTime, "dateTime");
+        Objects.requireNonNull(signature, "signature");
+    }
+
+    /** The client that a request names; empty if the request is not forwarded. */
+    public static Optional<Forwarded> read(HeaderFields in) {
+        String address = in.stringOrNull(ADDRESS);
+        return address == null
+                ? Optional.empty()
+                : Optional.of(
+                        new Forwarded(
+                                address,
+                                in.stringOr(ACCESS_KEY, ""),
+                                in.stringOr(DATE_TIME, ""),
+                                in.stringOr(SIGNATURE, "")));
+    }
+
+    /** Adds the fields to a header. */
+    public void write(HeaderWriter out) {
+        out.put(ADDRESS, address);
+        out.put(ACCESS_KEY, WireText.orAbsent(accessKey));
+        out.put(DATE_TIME, WireText.orAbsent(dateTime));
+        out.put(SIGNATURE, WireText.orAbsent(signature));
+    }
+
+    /** The header with these fields added. */
+    public CommandHeader around(CommandHeader header) {
+        return out -> {
+            header.write(out);
+            write(out);
+        };
+    }
+
+    /** Whether the client knows the secret. Compares in constant time. */
+    public boolean isSignedWith(String secret) {
+        return isSignedWith(secret.getBytes(UTF_8));
+    }
+
+    /** The same for a secret in UTF-8. */
+    public boolean isSignedWith(byte[] secret) {
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(secret, ALGORITHM));
+            return MessageDigest.isEqual(
+                    mac.doFinal(dateTime.getBytes(UTF_8)), HexFormat.of().parseHex(signature));
+        } catch (IllegalArgumentException e) { // an empty secret, or no hexadecimal digits
+            return false;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has " + ALGORITHM, e);
+        }
+    }
+
+    /** Whether the signed text is a date within {@link #MAX_AGE} of this time. */
+    public boolean isRecentAt(long nowMillis) {
+        long digits = 0;
+        int count = 0;
+        for (int i = 0; i < dateTime.length() && count < DATE_TIME_DIGITS; i++) {
+            char c = dateTime.charAt(i);
+            if (c >= '0' && c <= '9') {
+                digits = 10 * digits + (c - '0');
+                count++;
+            }
+        }
+        int date = (int) (digits / 1_000_000);
+        int time = (int) (digits % 1_000_000);
+        try {
+            long signedAt =
+                    LocalDateTime.of(
+                                    date / 10_000,
+                                    date / 100 % 100,
+                                    date % 100,
+                                    time / 10_000,
+                                    time / 100 % 100,
+                                    time % 100)
+                            .toEpochSecond(ZoneOffset.UTC);
+            return Math.abs(nowMillis / 1000 - signedAt) <= MAX_AGE.toSeconds();
+        } catch (DateTimeException e) {
+            return false;
+        }
+    }
+
+    /** Omits the signature, which is as good as the secret for a while. */
+    @Override
+    public String toString() {
+        return "Forwarded[address=" + address + ", accessKey=" + accessKey + ']';
+    }
+}
