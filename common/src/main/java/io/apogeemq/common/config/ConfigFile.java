@@ -102,6 +102,11 @@ public final class ConfigFile {
         return entries;
     }
 
+    /** The entries as their author meant them: without trailing comments, and quotes around values. */
+    public List<Entry> typedEntries() {
+        return typedLines().stream().filter(line -> !line.isProse()).map(TypedLine::entry).toList();
+    }
+
     List<TypedLine> typedLines() {
         return TypedLine.of(lines);
     }

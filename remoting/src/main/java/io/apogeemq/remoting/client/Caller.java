@@ -1,8 +1,10 @@
 package io.apogeemq.remoting.client;
 
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.remoting.command.RemotingCommand;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Sends requests to servers by address. Over sockets this is a {@link RemotingClient}. */
 public interface Caller extends AutoCloseable {
@@ -12,6 +14,16 @@ public interface Caller extends AutoCloseable {
 
     /** Sends a request that gets no response. */
     void oneway(String address, RemotingCommand request);
+
+    /** A view that signs requests; it shares the connections, and closing it closes them. */
+    default Caller signingWith(Credentials credentials) {
+        return signingWith(() -> credentials);
+    }
+
+    /** The same for credentials that change. */
+    default Caller signingWith(Supplier<Credentials> credentials) {
+        return new SigningCaller(this, credentials);
+    }
 
     /** Closes every connection; requests in flight fail at once. */
     @Override

@@ -16,11 +16,15 @@ final class FieldTable {
     private static final int MAX_REMEMBERED = 32;
     private static final int ABSENT = -1;
     private static final String[] NONE = {};
+    private static final int[] NO_INDEXES = {};
 
     private int[] spans; // name offset, length, value offset, length
     private int[] marks; // of the names, see mark
     private int count;
     private boolean present; // the frame has a header object, possibly empty
+
+    private int[] byName = NO_INDEXES; // the first `sorted` fields in the order of their names
+    private int sorted;
 
     private final String[] asked; // null after the last one
     private final int[] found; // indexes of fields, or ABSENT
@@ -44,6 +48,7 @@ final class FieldTable {
 
     void clear() {
         count = 0;
+        sorted = 0;
         present = false;
         for (int i = 0; i < asked.length && asked[i] != null; i++) {
             asked[i] = null;
@@ -115,6 +120,50 @@ final class FieldTable {
             asked[turn] = name;
         }
         return found[turn];
+    }
+
+    /** Sorts at the first call, so only once for all headers of a {@link HeaderLayout}. */
+    int indexByName(int rank, byte[] data) {
+        if (byName.length < count) {
+            byName = Arrays.copyOf(byName, marks.length);
+        }
+        while (sorted < count) {
+            int at = rankAmongSorted(sorted, data);
+            System.arraycopy(byName, at, byName, at + 1, sorted - at);
+            byName[at] = sorted++;
+        }
+        return byName[rank];
+    }
+
+    private int rankAmongSorted(int index, byte[] data) {
+        int low = 0;
+        int high = sorted;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (compareNames(byName[middle], index, data) <= 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    boolean areEqual(int index, int other, byte[] data) {
+        if (marks[index] != marks[other] || compareNames(index, other, data) != 0) {
+            return false;
+        }
+        int at = valueOffset(index);
+        int otherAt = valueOffset(other);
+        return Arrays.equals(
+                data, at, at + valueLength(index), data, otherAt, otherAt + valueLength(other));
+    }
+
+    private int compareNames(int index, int other, byte[] data) {
+        int at = nameOffset(index);
+        int otherAt = nameOffset(other);
+        return Arrays.compareUnsigned(
+                data, at, at + nameLength(index), data, otherAt, otherAt + nameLength(other));
     }
 
     private int find(String name, byte[] data) {

@@ -9,8 +9,7 @@ import java.util.function.BiConsumer;
  * The named fields ("extFields") of a received frame: typed access to the header's bytes without a
  * map. All values are text on the wire.
  *
- * <p>{@code null} in JSON means absent. If a name is repeated, which peers never do, any of the
- * values is returned.
+ * <p>{@code null} in JSON means absent. If a name is repeated, its first value is returned.
  *
  * <p>Threads: the instance passed to a processor is reused for the next frame, so it is valid only
  * until the processor returns. Use {@link #copy} to keep it.
@@ -82,6 +81,16 @@ public final class HeaderFields implements CommandHeader {
     /** Index of the field for {@link #valueOffset} and {@link #valueLength}; -1 if absent. */
     public int indexOf(String name) {
         return table.indexOf(name, data, asked++);
+    }
+
+    /** Index of the field that has this rank in the order of names. Equal names keep their order. */
+    public int indexByName(int rank) {
+        return table.indexByName(rank, data);
+    }
+
+    /** Whether two fields have the same name and the same value. */
+    public boolean areEqual(int index, int other) {
+        return table.areEqual(index, other, data);
     }
 
     /** The array with the values; read-only, valid as long as this object. */

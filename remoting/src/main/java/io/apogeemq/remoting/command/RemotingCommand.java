@@ -135,6 +135,18 @@ public final class RemotingCommand {
                 code, flag, version, language, opaque, remark, header, otherBody, encoding);
     }
 
+    /** A copy whose header has further fields. It takes the body over. */
+    public RemotingCommand withMoreFields(CommandHeader more) {
+        CommandHeader own = header == null ? CommandHeader.EMPTY : header;
+        CommandHeader both =
+                out -> {
+                    own.write(out);
+                    more.write(out);
+                };
+        return new RemotingCommand(
+                code, flag, version, language, opaque, remark, both, body, encoding);
+    }
+
     /** The request or response code. */
     public int code() {
         return code;
