@@ -12,32 +12,32 @@ public final class Secret {
     /** Longest secret. */
     public static final int MAX_CHARS = 1024;
 
-    private final byte[] bytes;
+    private final String text;
 
-    private Secret(byte[] bytes) {
-        this.bytes = bytes;
+    private Secret(String text) {
+        this.text = text;
     }
 
     public static Secret of(String text) {
         if (text.isBlank() || text.length() > MAX_CHARS) {
             throw Words.invalid("a password needs 1 to " + MAX_CHARS + " characters");
         }
-        return new Secret(text.getBytes(UTF_8));
+        return new Secret(text);
     }
 
     /** A copy, in UTF-8. */
     public byte[] bytes() {
-        return bytes.clone();
+        return text.getBytes(UTF_8);
     }
 
-    /** For signing and encrypting only. */
+    /** For signing and encrypting only. Always the same object, so a keyed MAC can be cached for it. */
     public String reveal() {
-        return new String(bytes, UTF_8);
+        return text;
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Secret secret && MessageDigest.isEqual(bytes, secret.bytes);
+        return other instanceof Secret secret && MessageDigest.isEqual(bytes(), secret.bytes());
     }
 
     /** The same for all, since a hash code may be printed. */
