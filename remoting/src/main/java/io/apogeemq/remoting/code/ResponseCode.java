@@ -208,6 +208,9 @@ public final class ResponseCode {
     /** Access control: no such policy. */
     public static final int POLICY_NOT_EXIST = 3002;
 
+    /** Ours: the receipt of a popped message holds it no longer. */
+    public static final int RECEIPT_EXPIRED = 30_150;
+
     private static final Map<Integer, String> NAMES = CodeNames.of(ResponseCode.class);
 
     private ResponseCode() {}

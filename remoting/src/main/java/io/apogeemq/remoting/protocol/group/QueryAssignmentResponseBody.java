@@ -19,8 +19,11 @@ public record QueryAssignmentResponseBody(
         Optional<List<Assignment>> messageQueueAssignments) // absent: keep the current assignment
         implements JsonBody {
 
-    /** The only mode of consumption. */
+    /** The queue is this client's alone. */
     public static final String PULL = "PULL";
+
+    /** The client pops the queue; any queue of the broker if its id is -1. */
+    public static final String POP = "POP";
 
     /** One assigned queue. */
     public record Assignment(MessageQueue messageQueue, String mode) implements JsonBody {
