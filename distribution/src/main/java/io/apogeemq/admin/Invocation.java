@@ -3,6 +3,8 @@ package io.apogeemq.admin;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.WireJson;
 import java.io.PrintStream;
@@ -31,6 +33,7 @@ public final class Invocation implements AutoCloseable {
 
     private final Arguments arguments;
     private final String nameServers; // empty: none given
+    private final Identity identity;
     private final boolean isJson;
     private final PrintStream out;
     private final PrintStream err;
@@ -40,11 +43,13 @@ public final class Invocation implements AutoCloseable {
     Invocation(
             Arguments arguments,
             String nameServers,
+            Identity identity,
             boolean isJson,
             PrintStream out,
             PrintStream err) {
         this.arguments = requireNonNull(arguments, "arguments");
         this.nameServers = requireNonNull(nameServers, "nameServers");
+        this.identity = requireNonNull(identity, "identity");
         this.isJson = isJson;
         this.out = requireNonNull(out, "out");
         this.err = requireNonNull(err, "err");
@@ -76,10 +81,20 @@ public final class Invocation implements AutoCloseable {
         if (admin == null) {
             Optional<String> server = nameServers.isEmpty() ? namedServer() : Optional.empty();
             admin =
-                    server.map(AdminClient::direct)
-                            .orElseGet(() -> AdminClient.connect(nameServers()));
+                    server.map(address -> AdminClient.direct(address, this::secure))
+                            .orElseGet(() -> AdminClient.connect(nameServers(), this::secure));
         }
         return admin;
+    }
+
+    /** Gives further connections what those of {@link #admin} have. */
+    public void secure(ClientConnections.Builder connections) {
+        connections.credentials(credentials());
+    }
+
+    /** Who signs the requests. */
+    public Credentials credentials() {
+        return identity.credentials();
     }
 
     /** {@code --broker} is an address in some of RocketMQ's commands, and a name in others. */
@@ -145,6 +160,10 @@ public final class Invocation implements AutoCloseable {
     /** Sets the exit code of a command that did its work, and whose result scripts branch on. */
     public void exitWith(int code) {
         exitCode = code;
+    }
+
+    Identity identity() {
+        return identity;
     }
 
     int exitCode() {

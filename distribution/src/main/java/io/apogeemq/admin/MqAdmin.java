@@ -107,7 +107,9 @@ public final class MqAdmin {
 
     private int run(Command command, Options options, List<String> words) {
         boolean isVerbose = words.contains("--verbose");
+        Optional<Identity> identity = Optional.empty();
         try (Invocation call = read(command, options, words)) {
+            identity = Optional.of(call.identity());
             command.action().accept(call);
             return call.exitCode();
         } catch (UsageProblem e) {
@@ -115,7 +117,8 @@ public final class MqAdmin {
         } catch (NoNameServerException e) {
             return invalidUsage(command, Invocation.NO_NAME_SERVER);
         } catch (CommandFailed | MqException e) {
-            return failed(command, e.getMessage(), e, isVerbose);
+            String advice = identity.map(it -> it.adviceAfter(e)).orElse("");
+            return failed(command, e.getMessage() + advice, e, isVerbose);
         } catch (RuntimeException e) { // the boundary of the program
             String text = "unexpected " + e.getClass().getSimpleName() + ": " + e.getMessage();
             return failed(command, text, e, isVerbose);
@@ -167,6 +170,7 @@ public final class MqAdmin {
                         "name servers, host:port;host:port (default: environment "
                                 + NAME_SERVERS
                                 + ")"));
+        options.addOption(Identity.option());
         options.addOption(OptionTexts.value("output", "text or json (default: text)"));
         options.addOption(
                 Option.builder().longOpt("verbose").desc("show the trace of an error").get());
@@ -185,6 +189,12 @@ public final class MqAdmin {
                 arguments
                         .text("namesrvAddr")
                         .orElseGet(() -> environment.getOrDefault(NAME_SERVERS, "").trim());
-        return new Invocation(arguments, nameServers, output.equals("json"), out, err);
+        return new Invocation(
+                arguments,
+                nameServers,
+                Identity.find(arguments, environment),
+                output.equals("json"),
+                out,
+                err);
     }
 }

@@ -30,7 +30,8 @@ class CommandReferenceTest {
                         Generated from the commands; a test checks it. Names, options and columns are those of
                         RocketMQ's tool. Options in **bold** are required; `mqadmin help COMMAND` explains all of them.
 
-                        Every command takes `-n/--namesrvAddr` (or the environment variable `NAMESRV_ADDR`) and `--output json`,
+                        Every command takes `-n/--namesrvAddr` (or the environment variable `NAMESRV_ADDR`),
+                        [`--credentials`](../operating/mqadmin.md#credentials) and `--output json`,
                         which prints one JSON object in one line. The exit code is 0 when everything was done, 1 when not, 2
                         when the command line is wrong; the reason is on standard error. `doctor` and `explainConsumer` exit with 3, 4
                         or 5 by what they find.

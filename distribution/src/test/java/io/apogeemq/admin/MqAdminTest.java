@@ -56,7 +56,8 @@ class MqAdminTest {
         Set<String> names = commands().stream().map(Command::name).collect(Collectors.toSet());
         assertEquals(commands().size(), names.size());
         for (Command command : commands()) {
-            Set<String> taken = Set.of("n", "h", "namesrvAddr", "help", "output", "verbose");
+            Set<String> taken =
+                    Set.of("n", "h", "namesrvAddr", "help", "output", "verbose", "credentials");
             for (Option option : command.options().getOptions()) {
                 assertTrue(!taken.contains(option.getKey()), command.name() + option);
                 assertTrue(!taken.contains(option.getLongOpt()), command.name() + option);

@@ -76,7 +76,7 @@ final class AdminCalls {
         try {
             return Optional.of(ask(what, address, request));
         } catch (BrokerRefusedException e) {
-            if (e.getMessage().contains("not exist")) {
+            if (e.code() != ResponseCode.NO_PERMISSION && e.getMessage().contains("not exist")) {
                 return Optional.empty();
             }
             throw e;

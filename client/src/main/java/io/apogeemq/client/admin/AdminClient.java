@@ -3,8 +3,10 @@ package io.apogeemq.client.admin;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.group.GroupName;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /**
  * Typed operations to administer a cluster over the network.
@@ -68,7 +70,18 @@ public final class AdminClient implements AutoCloseable {
      * @param nameServers {@code host:port;host:port}
      */
     public static AdminClient connect(String nameServers) {
-        return owning(nameServers, true);
+        return connect(nameServers, settings -> {});
+    }
+
+    /** The same for a user; without one, the credentials are those of the environment. */
+    public static AdminClient connect(String nameServers, Credentials credentials) {
+        return connect(nameServers, settings -> settings.credentials(credentials));
+    }
+
+    /** The same with any settings of the connections. */
+    public static AdminClient connect(
+            String nameServers, Consumer<ClientConnections.Builder> settings) {
+        return owning(nameServers, true, settings);
     }
 
     /**
@@ -78,18 +91,27 @@ public final class AdminClient implements AutoCloseable {
      * @param server {@code host:port} of one of those servers
      */
     public static AdminClient direct(String server) {
-        return owning(server, false);
+        return direct(server, settings -> {});
     }
 
-    private static AdminClient owning(String servers, boolean areNameServers) {
-        ClientConnections connections =
+    /** The same with any settings of the connections. */
+    public static AdminClient direct(String server, Consumer<ClientConnections.Builder> settings) {
+        return owning(server, false, settings);
+    }
+
+    private static AdminClient owning(
+            String servers, boolean areNameServers, Consumer<ClientConnections.Builder> settings) {
+        ClientConnections.Builder builder =
                 ClientConnections.builder()
                         .nameServers(servers)
                         .name("admin")
-                        .requestTimeout(DEFAULT_TIMEOUT)
-                        .build();
+                        .requestTimeout(DEFAULT_TIMEOUT);
+        settings.accept(builder);
+        ClientConnections connections = builder.build();
         return new AdminClient(
-                connections, true, new AdminCalls(connections, DEFAULT_TIMEOUT, areNameServers));
+                connections,
+                true,
+                new AdminCalls(connections, connections.requestTimeout(), areNameServers));
     }
 
     /** Creates a client that uses the caller's connections. */

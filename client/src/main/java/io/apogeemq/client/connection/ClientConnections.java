@@ -5,7 +5,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.client.error.ClientClosedException;
 import io.apogeemq.client.error.ClientConfigException;
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -23,6 +25,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,6 +73,7 @@ public final class ClientConnections implements AutoCloseable {
     private final ClientMembers members = new ClientMembers();
     private final PendingReplies replies = new PendingReplies();
     private final RemotingClient client;
+    private final Caller signing;
     private final ClientTimer timer;
     private final NameServers nameServers;
     private final RouteCache routes;
@@ -81,6 +85,8 @@ public final class ClientConnections implements AutoCloseable {
                 from.nameServers.isEmpty()
                         ? NameServerList.ofProcess()
                         : NameServerList.parse(from.nameServers);
+        Supplier<Credentials> credentials =
+                from.credentials.orElseGet(ClientConnections::credentialsOfProcess);
         this.name = from.name;
         this.clock = from.clock;
         this.requestTimeout = from.requestTimeout;
@@ -101,7 +107,8 @@ public final class ClientConnections implements AutoCloseable {
                         loops,
                         BrokerRequests.table(members, replies, clock),
                         new NewConnections());
-        this.nameServers = new NameServers(list, client, requestTimeout, clock);
+        this.signing = client.signingWith(credentials);
+        this.nameServers = new NameServers(list, signing, requestTimeout, clock);
         this.routes =
                 new RouteCache(
                         nameServers,
@@ -191,7 +198,7 @@ public final class ClientConnections implements AutoCloseable {
             request.release();
             return CompletableFuture.failedFuture(closedError());
         }
-        return client.call(address, request, timeout);
+        return signing.call(address, request, timeout);
     }
 
     /** Sends a one-way request; silently dropped if the broker can't be reached. */
@@ -200,7 +207,7 @@ public final class ClientConnections implements AutoCloseable {
             request.release();
             throw closedError();
         }
-        client.oneway(address, request);
+        signing.oneway(address, request);
     }
 
     /**
@@ -336,6 +343,15 @@ public final class ClientConnections implements AutoCloseable {
         };
     }
 
+    private static Supplier<Credentials> credentialsOfProcess() {
+        try {
+            Credentials found = Credentials.fromEnvironment();
+            return () -> found;
+        } catch (IllegalArgumentException e) {
+            throw new ClientConfigException(e.getMessage());
+        }
+    }
+
     private static String randomInstance() {
         return ProcessHandle.current().pid()
                 + "#"
@@ -359,6 +375,7 @@ public final class ClientConnections implements AutoCloseable {
         private static final int MAX_IO_THREADS = 64;
 
         private String nameServers = "";
+        private Optional<Supplier<Credentials>> credentials = Optional.empty();
         private String name = "apogeemq-client";
         private String instanceName = "";
         private int ioThreads = 1;
@@ -377,6 +394,21 @@ public final class ClientConnections implements AutoCloseable {
          */
         public Builder nameServers(String addresses) {
             nameServers = requireNonNull(addresses, "addresses").trim();
+            return this;
+        }
+
+        /**
+         * Signs all requests. Defaults to {@link Credentials#fromEnvironment()}; {@link
+         * Credentials#NONE} signs nothing.
+         */
+        public Builder credentials(Credentials fixed) {
+            requireNonNull(fixed, "fixed");
+            return credentials(() -> fixed);
+        }
+
+        /** Signs with credentials that change. They are fetched for each request, which must not block. */
+        public Builder credentials(Supplier<Credentials> current) {
+            credentials = Optional.of(requireNonNull(current, "current"));
             return this;
         }
 
@@ -438,10 +470,25 @@ public final class ClientConnections implements AutoCloseable {
         /**
          * Starts the client. It connects on the first request.
          *
-         * @throws ClientConfigException if there is no valid NameServer address
+         * @throws ClientConfigException if there is no valid NameServer address, or the
+         *     credentials of the environment are unusable
          */
         public ClientConnections build() {
             return new ClientConnections(this);
+        }
+
+        /**
+         * Returns the shared connections, or else starts a client.
+         *
+         * @throws ClientConfigException if credentials are set here that shared connections would ignore
+         */
+        public ClientConnections buildUnless(Optional<ClientConnections> shared) {
+            if (shared.isPresent() && credentials.isPresent()) {
+                throw new ClientConfigException(
+                        "shared connections sign with their own credentials; set them on"
+                                + " ClientConnections.builder()");
+            }
+            return shared.orElseGet(this::build);
         }
 
         private static Duration positive(String setting, Duration value) {

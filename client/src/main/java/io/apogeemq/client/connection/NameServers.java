@@ -3,7 +3,7 @@ package io.apogeemq.client.connection;
 import io.apogeemq.client.error.FailedAttempt;
 import io.apogeemq.client.error.NameServersUnreachableException;
 import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import java.time.Duration;
@@ -32,12 +32,12 @@ public final class NameServers {
     private static final long SHORTEST_ATTEMPT_MILLIS = 1000;
 
     private final NameServerList list;
-    private final RemotingClient client;
+    private final Caller client;
     private final Duration attemptTimeout;
     private final Clock clock;
     private final AtomicInteger current;
 
-    NameServers(NameServerList list, RemotingClient client, Duration timeout, Clock clock) {
+    NameServers(NameServerList list, Caller client, Duration timeout, Clock clock) {
         this.list = list;
         this.client = client;
         this.clock = clock;

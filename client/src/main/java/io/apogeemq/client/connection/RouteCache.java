@@ -6,6 +6,7 @@ import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.NameServersUnreachableException;
 import io.apogeemq.client.error.NoRouteException;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -59,6 +60,7 @@ public final class RouteCache {
 
     private final NameServers nameServers;
     private final Clock clock;
+    private final LogThrottle refusals;
     private final Duration forgetAfter;
     private final Predicate<String> isConnected;
     private final ConcurrentMap<String, TopicRoute> routes = new ConcurrentHashMap<>();
@@ -84,6 +86,7 @@ public final class RouteCache {
         this.isConnected = requireNonNull(isConnected, "isConnected");
         this.forgetAfter = requireNonNull(forgetAfter, "forgetAfter");
         this.clock = requireNonNull(clock, "clock");
+        this.refusals = new LogThrottle(Duration.ofMinutes(1), clock);
         this.nameServers = requireNonNull(nameServers, "nameServers");
     }
 
@@ -341,11 +344,16 @@ public final class RouteCache {
             if (response.code() == ResponseCode.TOPIC_NOT_EXIST) {
                 throw NoRouteException.topicMissing(topic, nameServers.addresses());
             }
-            throw new BrokerRefusedException(
-                    "route of topic '" + topic + "'",
-                    nameServers.addresses(),
-                    response.code(),
-                    response.remark());
+            var refused =
+                    new BrokerRefusedException(
+                            "route of topic '" + topic + "'",
+                            nameServers.addresses(),
+                            response.code(),
+                            response.remark());
+            if (refusals.pass() != LogThrottle.SUPPRESSED) { // consumers have no caller to tell
+                log.warn("{}", refused.getMessage());
+            }
+            throw refused;
         } catch (WireJsonException e) {
             throw NoRouteException.noUsableBroker(
                     topic,

@@ -116,14 +116,6 @@ final class GroupMember {
                                         connections.clock()));
     }
 
-    /** Creates connections for a consumer that doesn't share any. */
-    static ClientConnections connect(String nameServers, String group) {
-        return ClientConnections.builder()
-                .nameServers(nameServers)
-                .name("consumer-" + group)
-                .build();
-    }
-
     Settings settings() {
         return settings;
     }

@@ -13,6 +13,7 @@ import io.apogeemq.client.offset.ConsumeOffsets;
 import io.apogeemq.client.offset.QueueOffsets;
 import io.apogeemq.client.offset.RemoteOffsets;
 import io.apogeemq.client.rebalance.AllocationStrategy;
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.MessageModel;
@@ -321,7 +322,7 @@ public final class PullConsumer implements AutoCloseable {
         private static final int MAX_BATCH = 1024;
 
         private Optional<ClientConnections> connections = Optional.empty();
-        private String nameServers = "";
+        private final ClientConnections.Builder own = ClientConnections.builder();
         private String group = "";
         private final Map<String, FilterExpression> subscriptions = new LinkedHashMap<>();
         private ConsumeFrom consumeFrom = ConsumeFrom.CONSUME_FROM_LAST_OFFSET;
@@ -336,7 +337,13 @@ public final class PullConsumer implements AutoCloseable {
 
         /** Addresses of the NameServers, {@code host:port;host:port}; see {@link ClientConnections}. */
         public Builder nameServers(String addresses) {
-            nameServers = requireNonNull(addresses, "addresses");
+            own.nameServers(addresses);
+            return this;
+        }
+
+        /** See {@link ClientConnections.Builder#credentials(Credentials)}. */
+        public Builder credentials(Credentials credentials) {
+            own.credentials(credentials);
             return this;
         }
 
@@ -418,8 +425,7 @@ public final class PullConsumer implements AutoCloseable {
          */
         public PullConsumer build() {
             PushConsumerConfig.requireGroup(group);
-            return new PullConsumer(
-                    this, connections.orElseGet(() -> GroupMember.connect(nameServers, group)));
+            return new PullConsumer(this, own.name("consumer-" + group).buildUnless(connections));
         }
     }
 }

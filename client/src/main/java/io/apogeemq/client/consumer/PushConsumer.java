@@ -10,6 +10,7 @@ import io.apogeemq.client.offset.LocalOffsets;
 import io.apogeemq.client.offset.RemoteOffsets;
 import io.apogeemq.client.producer.TraceWriter;
 import io.apogeemq.client.rebalance.AllocationStrategy;
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.MessageModel;
@@ -229,7 +230,7 @@ public final class PushConsumer implements AutoCloseable {
         private static final Duration DEFAULT_TIMESTAMP_AGE = Duration.ofMinutes(30);
 
         private Optional<ClientConnections> connections = Optional.empty();
-        private String nameServers = "";
+        private final ClientConnections.Builder own = ClientConnections.builder();
         private String group = "";
         private final Map<String, FilterExpression> subscriptions = new LinkedHashMap<>();
         private BatchListener listener; // null: none yet
@@ -260,7 +261,13 @@ public final class PushConsumer implements AutoCloseable {
 
         /** Addresses of the NameServers, {@code host:port;host:port}; see {@link ClientConnections}. */
         public Builder nameServers(String addresses) {
-            nameServers = requireNonNull(addresses, "addresses");
+            own.nameServers(addresses);
+            return this;
+        }
+
+        /** See {@link ClientConnections.Builder#credentials(Credentials)}. */
+        public Builder credentials(Credentials credentials) {
+            own.credentials(credentials);
             return this;
         }
 
@@ -466,7 +473,7 @@ public final class PushConsumer implements AutoCloseable {
                         new ReceivedMessages(maxBodyBytes),
                         localOffsets,
                         traceTopic,
-                        connections.orElseGet(() -> GroupMember.connect(nameServers, group)),
+                        own.name("consumer-" + group).buildUnless(connections),
                         connections.isEmpty());
             } catch (RuntimeException e) {
                 localOffsets.ifPresent(LocalOffsets::close);

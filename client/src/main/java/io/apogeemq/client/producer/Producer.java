@@ -10,6 +10,7 @@ import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.error.ClientException;
 import io.apogeemq.client.error.TimedOutException;
 import io.apogeemq.client.trace.TraceRecord;
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.message.CompressionType;
 import io.apogeemq.common.message.Message;
@@ -520,6 +521,12 @@ public final class Producer implements AutoCloseable {
             return this;
         }
 
+        /** See {@link ClientConnections.Builder#credentials(Credentials)}. */
+        public Builder credentials(Credentials credentials) {
+            own.credentials(credentials);
+            return this;
+        }
+
         /** Shares connections; the application closes them after this producer. */
         public Builder connections(ClientConnections connections) {
             shared = Optional.of(connections);
@@ -666,7 +673,7 @@ public final class Producer implements AutoCloseable {
             return new Producer(
                     config,
                     new SendInterceptors(interceptors),
-                    shared.orElseGet(own::build),
+                    own.buildUnless(shared),
                     shared.isEmpty());
         }
     }

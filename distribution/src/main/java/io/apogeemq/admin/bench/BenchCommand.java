@@ -103,7 +103,7 @@ public final class BenchCommand {
     }
 
     private static void run(Invocation call) {
-        BenchOptions options = parse(call.nameServers(), call.arguments());
+        BenchOptions options = parse(call);
         BenchReport report;
         try {
             report = new Bench(options, call::line).run();
@@ -124,7 +124,9 @@ public final class BenchCommand {
         }
     }
 
-    private static BenchOptions parse(String nameServers, Arguments arguments) {
+    private static BenchOptions parse(Invocation call) {
+        String nameServers = call.nameServers();
+        Arguments arguments = call.arguments();
         Load load = oneOf(Load.class, "load", arguments.text("load").orElse("produce"));
         Way way = oneOf(Way.class, "via", arguments.text("via").orElse("raw"));
         boolean isSingle = load == Load.SYNC || load == Load.E2E;
@@ -132,6 +134,7 @@ public final class BenchCommand {
                 load,
                 way,
                 nameServers,
+                call.credentials(),
                 arguments.text("topic").orElse("Bench"),
                 arguments.intOr("queues", DEFAULT_QUEUES, 1, MAX_QUEUES),
                 arguments.intOr("size", DEFAULT_BODY_BYTES, 1, MAX_BODY_BYTES),

@@ -1,5 +1,6 @@
 package io.apogeemq.admin.bench;
 
+import io.apogeemq.common.access.Credentials;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -9,6 +10,7 @@ import java.time.Duration;
  * @param load the kind of load
  * @param way raw frames or the client library
  * @param nameServers list separated by semicolons
+ * @param credentials sign all requests
  * @param topic created if missing
  * @param queues number of queues of the topic
  * @param bodyBytes body size of each message
@@ -26,6 +28,7 @@ record BenchOptions(
         Load load,
         Way way,
         String nameServers,
+        Credentials credentials,
         String topic,
         int queues,
         int bodyBytes,

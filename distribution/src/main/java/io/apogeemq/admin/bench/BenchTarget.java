@@ -1,6 +1,7 @@
 package io.apogeemq.admin.bench;
 
 import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.remoting.access.RequestSignature;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
@@ -119,8 +120,10 @@ final class BenchTarget implements AutoCloseable {
 
     private RemotingCommand call(String server, int code, CommandHeader header) {
         RemotingCommand response;
+        RemotingCommand request =
+                RequestSignature.sign(RemotingCommand.request(code, header), options.credentials());
         try {
-            response = client.call(server, RemotingCommand.request(code, header), TIMEOUT).join();
+            response = client.call(server, request, TIMEOUT).join();
         } catch (CompletionException e) {
             throw new CommandFailed(
                     "request " + code + " to '" + server + "': " + e.getCause().getMessage());

@@ -28,6 +28,7 @@ final class ClientConsume implements LoadRun {
         consumer =
                 PushConsumer.builder()
                         .nameServers(options.nameServers())
+                        .credentials(options.credentials())
                         .group("bench-" + System.nanoTime()) // a new group reads what was stored
                         // before
                         .subscribe(options.topic())

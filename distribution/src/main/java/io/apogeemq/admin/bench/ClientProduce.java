@@ -32,7 +32,10 @@ final class ClientProduce implements LoadRun {
         this.meter = meter;
         this.threads = new LoadThreads(meter);
         Producer.Builder builder =
-                Producer.builder().nameServers(options.nameServers()).group("bench");
+                Producer.builder()
+                        .nameServers(options.nameServers())
+                        .credentials(options.credentials())
+                        .group("bench");
         this.producer =
                 (isFlood() ? builder.maxInFlight(window(), MAX_BYTES_IN_FLIGHT) : builder).build();
     }

@@ -23,6 +23,7 @@ final class ClientTransactions implements LoadRun {
                         .sending(
                                 Producer.builder()
                                         .nameServers(options.nameServers())
+                                        .credentials(options.credentials())
                                         .group("bench-transactions"))
                         .checker(half -> TransactionState.COMMIT)
                         .build();

@@ -69,9 +69,10 @@ final class RawConsume implements LoadRun {
                             drain ? 0 : LONG_POLL_MILLIS));
         }
         long[] offsets = startOffsets.clone();
+        FrameSigner signer = new FrameSigner(options.credentials());
         int open = 0;
         for (int queue = first; queue < options.queues(); queue += step) {
-            pulls.get(queue).put(connection.out(), RawFrames.FIRST_OPAQUE + queue, offsets[queue]);
+            put(pulls.get(queue), queue, offsets[queue], signer, connection.out());
             open++;
         }
         while (open > 0 && !threads.isStopping()) {
@@ -95,9 +96,16 @@ final class RawConsume implements LoadRun {
                     continue;
                 }
                 offsets[queue] = next;
-                pulls.get(queue).put(connection.out(), RawFrames.FIRST_OPAQUE + queue, next);
+                put(pulls.get(queue), queue, next, signer, connection.out());
             }
         }
+    }
+
+    private static void put(
+            Template pull, int queue, long offset, FrameSigner signer, ByteBuffer out) {
+        int start = out.position();
+        pull.put(out, RawFrames.FIRST_OPAQUE + queue, offset);
+        signer.signLast(out, start);
     }
 
     private void countLatencies(RawConnection connection) {

@@ -111,15 +111,21 @@ final class RawFrames {
                 .putInt(headerBytes.length)
                 .put(headerBytes)
                 .put(body);
-        return new Template(
-                frame.array(),
-                8 + header.indexOf("\"opaque\":") + "\"opaque\":".length(),
-                8 + header.indexOf(NUMBER), // unused without one
-                8 + headerBytes.length);
+        return Template.of(frame.array());
     }
 
     /** An encoded frame with the positions of its variable numbers. */
     record Template(byte[] bytes, int opaqueAt, int numberAt, int bodyAt) {
+        static Template of(byte[] frame) {
+            int bodyAt = 8 + ByteBuffer.wrap(frame).getInt(4);
+            String head = new String(frame, 0, bodyAt, StandardCharsets.ISO_8859_1);
+            return new Template(
+                    frame,
+                    head.lastIndexOf("\"opaque\":") + "\"opaque\":".length(),
+                    head.indexOf(NUMBER), // unused without one
+                    bodyAt);
+        }
+
         /** Appends the frame with this opaque to {@code out}. */
         void put(ByteBuffer out, int opaque) {
             int start = out.position();

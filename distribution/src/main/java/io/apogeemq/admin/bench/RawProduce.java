@@ -86,6 +86,9 @@ final class RawProduce implements LoadRun {
                         default -> RawFrames.send(options.topic(), queue, body);
                     });
         }
+        if (!isPaced() && dueTimes == null) { // the others are signed after each patch
+            templates.replaceAll(new FrameSigner(options.credentials())::sign);
+        }
         return templates;
     }
 
@@ -96,13 +99,14 @@ final class RawProduce implements LoadRun {
     private void keepWindowFull(RawConnection connection, List<Template> templates, int first)
             throws IOException {
         long[] sentAt = new long[RING];
+        FrameSigner signer = new FrameSigner(options.credentials());
         int inFlight = 0;
         long next = first;
         while (inFlight > 0 || !threads.isStopping()) {
             long now = System.nanoTime();
             while (inFlight < options.window() && !threads.isStopping()) {
                 Template template = templates.get((int) (next % templates.size()));
-                if (!connection.hasRoom(template.bytes().length)) {
+                if (!connection.hasRoom(template.bytes().length + signer.growthBytes())) {
                     break;
                 }
                 long request = left.getAndDecrement();
@@ -114,7 +118,9 @@ final class RawProduce implements LoadRun {
                 if (dueTimes == null) {
                     template.put(connection.out(), opaque);
                 } else {
+                    int start = connection.out().position();
                     putTimed(template, connection.out(), opaque, request - 1);
+                    signer.signLast(connection.out(), start);
                 }
                 inFlight++;
             }
@@ -174,6 +180,7 @@ final class RawProduce implements LoadRun {
             throws IOException {
         long next = first;
         long due = System.nanoTime();
+        FrameSigner signer = new FrameSigner(options.credentials());
         while (!threads.isStopping() && left.get() > 0) {
             long wait = due - System.nanoTime();
             if (wait > 0) {
@@ -187,6 +194,7 @@ final class RawProduce implements LoadRun {
             int start = out.position();
             template.put(out, opaque);
             out.putLong(start + template.bodyAt(), due);
+            signer.signLast(out, start);
             connection.send();
             due += intervalNanos;
             left.decrementAndGet();

@@ -1,0 +1,70 @@
+package io.apogeemq.admin;
+
+import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.remoting.code.ResponseCode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.commons.cli.Option;
+
+/**
+ * The user as whom mqadmin signs: from {@code --credentials}, else the environment, else {@code
+ * conf/tools.yml}. No option takes the secret itself, since other users can see command lines.
+ *
+ * @param source where the credentials were found, for messages
+ */
+record Identity(Credentials credentials, String source) {
+    private static final String OPTION = "credentials";
+
+    static Option option() {
+        return OptionTexts.value(
+                OPTION, "file with accessKey and secretKey (default: environment, conf/tools.yml)");
+    }
+
+    /** @throws UsageProblem if the credentials that come first are unusable */
+    static Identity find(Arguments arguments, Map<String, String> environment) {
+        try {
+            if (arguments.has(OPTION)) {
+                return of(Path.of(arguments.require(OPTION)));
+            }
+            var given = new Identity(Credentials.fromEnvironment(environment), "the environment");
+            return given.credentials.isPresent()
+                    ? given
+                    : toolsFile(environment).map(Identity::of).orElse(given);
+        } catch (IllegalArgumentException e) {
+            throw new UsageProblem(e.getMessage());
+        }
+    }
+
+    private static Identity of(Path file) {
+        return new Identity(Credentials.read(file), "'" + file + "'");
+    }
+
+    /** Of this installation, else of RocketMQ's. One that only other users may read is theirs. */
+    private static Optional<Path> toolsFile(Map<String, String> environment) {
+        return Stream.of(System.getProperty("apogeemq.home"), environment.get("ROCKETMQ_HOME"))
+                .filter(home -> home != null && !home.isBlank())
+                .map(home -> Path.of(home, "conf", "tools.yml"))
+                .filter(Files::isReadable)
+                .findFirst();
+    }
+
+    /** What to add to the text of a failure: nothing, unless a server has refused the permission. */
+    String adviceAfter(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof BrokerRefusedException refused
+                    && refused.code() == ResponseCode.NO_PERMISSION) {
+                return credentials.isPresent()
+                        ? "; signed as '" + credentials.accessKey() + "' from " + source
+                        : "; if the server asks for a user, add --credentials FILE, or set "
+                                + Credentials.ACCESS_KEY_VARIABLE
+                                + " and "
+                                + Credentials.SECRET_KEY_VARIABLE;
+            }
+        }
+        return "";
+    }
+}
