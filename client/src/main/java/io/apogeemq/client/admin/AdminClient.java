@@ -44,6 +44,7 @@ public final class AdminClient implements AutoCloseable {
     private final Backlog backlog;
     private final CopyJobs copyJobs;
     private final Growth growth;
+    private final Users users;
 
     private AdminClient(ClientConnections connections, boolean ownsConnections, AdminCalls calls) {
         this.connections = requireNonNull(connections, "connections");
@@ -62,6 +63,7 @@ public final class AdminClient implements AutoCloseable {
         this.backlog = new Backlog(calls, cluster, topics, groups);
         this.copyJobs = new CopyJobs(calls);
         this.growth = new Growth(calls);
+        this.users = new Users(calls);
     }
 
     /**
@@ -190,6 +192,11 @@ public final class AdminClient implements AutoCloseable {
     /** The recorded steps by which topics and brokers grow and shrink. */
     public Growth growth() {
         return growth;
+    }
+
+    /** Users and their rules. */
+    public Users users() {
+        return users;
     }
 
     /**

@@ -578,6 +578,18 @@ public final class RequestCode {
     /** Admin tool to broker: queues, messages and rates of all topics, a row for each. */
     public static final int LIST_TOPIC_SUMMARIES = 30_105;
 
+    /** Admin tool to broker: what the rules say about a user's request, and which one decides. */
+    public static final int EXPLAIN_ACCESS = 30_110;
+
+    /** Admin tool to broker: sets a password and keeps the present one; without one, ends the previous one. */
+    public static final int ROTATE_PASSWORD = 30_111;
+
+    /** Admin tool to broker: a user with its encrypted password, for {@link #IMPORT_USER}. */
+    public static final int EXPORT_USER = 30_112;
+
+    /** Admin tool to broker: creates or replaces a user that another broker has exported. */
+    public static final int IMPORT_USER = 30_113;
+
     /** Admin tool to master: start or stop a copy job, or report the progress. */
     public static final int COPY_JOB = 30_060;
 

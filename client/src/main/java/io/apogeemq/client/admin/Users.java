@@ -1,0 +1,224 @@
+package io.apogeemq.client.admin;
+
+import static io.apogeemq.remoting.code.RequestCode.AUTH_CREATE_ACL;
+import static io.apogeemq.remoting.code.RequestCode.AUTH_CREATE_USER;
+import static io.apogeemq.remoting.code.RequestCode.AUTH_DELETE_ACL;
+import static io.apogeemq.remoting.code.RequestCode.AUTH_DELETE_USER;
+import static io.apogeemq.remoting.code.RequestCode.AUTH_GET_ACL;
+import static io.apogeemq.remoting.code.RequestCode.AUTH_GET_USER;
+import static io.apogeemq.remoting.code.RequestCode.AUTH_LIST_ACL;
+import static io.apogeemq.remoting.code.RequestCode.AUTH_LIST_USER;
+import static io.apogeemq.remoting.code.RequestCode.AUTH_UPDATE_USER;
+import static io.apogeemq.remoting.code.RequestCode.EXPLAIN_ACCESS;
+import static io.apogeemq.remoting.code.RequestCode.EXPORT_USER;
+import static io.apogeemq.remoting.code.RequestCode.IMPORT_USER;
+import static io.apogeemq.remoting.code.RequestCode.ROTATE_PASSWORD;
+
+import io.apogeemq.common.access.Action;
+import io.apogeemq.common.access.PolicyType;
+import io.apogeemq.common.access.Resource;
+import io.apogeemq.common.access.Rule;
+import io.apogeemq.common.access.Secret;
+import io.apogeemq.common.access.UserType;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.user.AccessExplanation;
+import io.apogeemq.remoting.protocol.user.AclInfo;
+import io.apogeemq.remoting.protocol.user.AclRequestHeader;
+import io.apogeemq.remoting.protocol.user.ExplainAccessRequestHeader;
+import io.apogeemq.remoting.protocol.user.ListAclsRequestHeader;
+import io.apogeemq.remoting.protocol.user.ListUsersRequestHeader;
+import io.apogeemq.remoting.protocol.user.UserInfo;
+import io.apogeemq.remoting.protocol.user.UserRequestHeader;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The users of a broker, and their rules. Each group of brokers has its own, so a change goes to every master. It returns
+ * the broker's warning for the operator, usually empty. No result has a password, even if the broker sent it.
+ *
+ * <p>Threads and errors: see {@link AdminClient}.
+ */
+public final class Users {
+    private static final byte[] NO_BODY = {};
+
+    private final AdminCalls calls;
+
+    Users(AdminCalls calls) {
+        this.calls = calls;
+    }
+
+    /** @param filter a part of the name; empty: all */
+    public List<UserInfo> list(String brokerAddress, String filter) {
+        var header = new ListUsersRequestHeader(filter);
+        Answer answer = ask("the users", brokerAddress, AUTH_LIST_USER, header, NO_BODY);
+        return objects(answer, it -> UserInfo.read(it).withoutPassword());
+    }
+
+    public Optional<UserInfo> find(String brokerAddress, String name) {
+        return fetch(brokerAddress, name).map(UserInfo::withoutPassword);
+    }
+
+    /** Fails if the user exists. */
+    public String create(String masterAddress, String name, Secret password, UserType type) {
+        return send(
+                "creation",
+                masterAddress,
+                AUTH_CREATE_USER,
+                UserInfo.of(name, password.reveal(), type.toString(), ""));
+    }
+
+    /** Changes what is not empty, in one step. A new password ends all earlier ones. */
+    public String update(String masterAddress, UserInfo change) {
+        return send("update", masterAddress, AUTH_UPDATE_USER, change);
+    }
+
+    /** Ends all earlier passwords at once. */
+    public String setPassword(String masterAddress, String name, Secret password) {
+        return update(masterAddress, UserInfo.of(name, password.reveal(), "", ""));
+    }
+
+    public String setType(String masterAddress, String name, UserType type) {
+        return update(masterAddress, UserInfo.of(name, "", type.toString(), ""));
+    }
+
+    public String setEnabled(String masterAddress, String name, boolean isEnabled) {
+        String status = isEnabled ? UserInfo.ENABLED : UserInfo.DISABLED;
+        return update(masterAddress, UserInfo.of(name, "", "", status));
+    }
+
+    /** Sets a password, and keeps the present one valid until {@link #finishRotation}. Can be repeated. */
+    public String rotate(String masterAddress, String name, Secret password) {
+        return send(
+                "rotation",
+                masterAddress,
+                ROTATE_PASSWORD,
+                UserInfo.of(name, password.reveal(), "", ""));
+    }
+
+    /** Ends the previous password. */
+    public String finishRotation(String masterAddress, String name) {
+        return send("rotation", masterAddress, ROTATE_PASSWORD, UserInfo.of(name, "", "", ""));
+    }
+
+    /** Deletes a user with its rules. Succeeds if there is none. */
+    public String delete(String masterAddress, String name) {
+        return askAbout("deletion", masterAddress, AUTH_DELETE_USER, name, NO_BODY).remark();
+    }
+
+    /**
+     * Creates or replaces a user with the password, type and status that it has on another broker; its rules are not
+     * copied. Between ApogeeMQ's brokers the password travels encrypted, so both need the same key.
+     *
+     * @throws NotFoundException if the source has no such user
+     */
+    public String copy(String fromAddress, String toMasterAddress, String name) {
+        UserInfo user =
+                fetch(fromAddress, name)
+                        .orElseThrow(
+                                () ->
+                                        new NotFoundException(
+                                                "broker "
+                                                        + fromAddress
+                                                        + " has no user '"
+                                                        + name
+                                                        + "'"));
+        if (user.password().isEmpty()) {
+            byte[] sealed = askAbout("export", fromAddress, EXPORT_USER, name, NO_BODY).body();
+            return askAbout("import", toMasterAddress, IMPORT_USER, name, sealed).remark();
+        }
+        boolean exists = fetch(toMasterAddress, name).isPresent();
+        return send("copy", toMasterAddress, exists ? AUTH_UPDATE_USER : AUTH_CREATE_USER, user);
+    }
+
+    /** The rules of all users that have any. Each filter is a part of the text; empty: all. */
+    public List<AclInfo> acls(String brokerAddress, String subjectFilter, String resourceFilter) {
+        var header = new ListAclsRequestHeader(subjectFilter, resourceFilter);
+        return objects(
+                ask("the ACLs", brokerAddress, AUTH_LIST_ACL, header, NO_BODY), AclInfo::read);
+    }
+
+    /** Empty also for an unknown user. */
+    public List<Rule> rules(String brokerAddress, String name) {
+        var header = new AclRequestHeader(AclInfo.subjectOf(name), "", "");
+        byte[] body = ask(aclOf(name), brokerAddress, AUTH_GET_ACL, header, NO_BODY).body();
+        return body.length == 0 ? List.of() : AclInfo.fromJson(body).rules();
+    }
+
+    /** Adds rules. They replace those that the user has for the same resources in the same policy. */
+    public String putRules(String masterAddress, String name, List<Rule> rules) {
+        AclInfo acl = AclInfo.of(name, rules);
+        var header = new AclRequestHeader(acl.subject(), "", "");
+        return ask("update of " + aclOf(name), masterAddress, AUTH_CREATE_ACL, header, acl.toJson())
+                .remark();
+    }
+
+    /** Deletes the rules for exactly this resource. */
+    public String deleteRules(
+            String masterAddress, String name, PolicyType policy, Resource resource) {
+        return deleteRules(masterAddress, name, policy.toString(), resource.toString());
+    }
+
+    /** Deletes all rules of a user. */
+    public String deleteRules(String masterAddress, String name) {
+        return deleteRules(masterAddress, name, "", "");
+    }
+
+    private String deleteRules(String address, String name, String policy, String resource) {
+        var header = new AclRequestHeader(AclInfo.subjectOf(name), policy, resource);
+        return ask("deletion of " + aclOf(name), address, AUTH_DELETE_ACL, header, NO_BODY)
+                .remark();
+    }
+
+    /**
+     * What the rules of a broker say about a request. Only ApogeeMQ's brokers know this.
+     *
+     * @param resource one topic, group or cluster, not a pattern
+     * @param sourceIp where the request would come from; empty: from here
+     */
+    public AccessExplanation explain(
+            String brokerAddress, String name, Action action, Resource resource, String sourceIp) {
+        var header =
+                new ExplainAccessRequestHeader(
+                        name, action.toString(), resource.toString(), sourceIp);
+        return AccessExplanation.fromJson(
+                ask(
+                                "the rights of user '" + name + "'",
+                                brokerAddress,
+                                EXPLAIN_ACCESS,
+                                header,
+                                NO_BODY)
+                        .body());
+    }
+
+    private Optional<UserInfo> fetch(String address, String name) {
+        byte[] body = askAbout("lookup", address, AUTH_GET_USER, name, NO_BODY).body();
+        return body.length == 0 ? Optional.empty() : Optional.of(UserInfo.fromJson(body));
+    }
+
+    private String send(String what, String address, int code, UserInfo user) {
+        return askAbout(what, address, code, user.username(), user.toJson()).remark();
+    }
+
+    private Answer askAbout(String what, String address, int code, String name, byte[] body) {
+        return ask(
+                what + " of user '" + name + "'", address, code, new UserRequestHeader(name), body);
+    }
+
+    private Answer ask(String what, String address, int code, CommandHeader header, byte[] body) {
+        return calls.ask(what, address, RemotingCommand.request(code, header, body));
+    }
+
+    private static String aclOf(String name) {
+        return "the ACL of user '" + name + "'";
+    }
+
+    private static <T> List<T> objects(Answer answer, Function<JsonObject, T> read) {
+        return answer.body().length == 0
+                ? List.of()
+                : WireJson.array(answer.body()).toObjects(read);
+    }
+}

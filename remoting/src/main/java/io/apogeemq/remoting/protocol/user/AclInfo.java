@@ -1,0 +1,152 @@
+package io.apogeemq.remoting.protocol.user;
+
+import io.apogeemq.common.access.Action;
+import io.apogeemq.common.access.AddressSet;
+import io.apogeemq.common.access.Decision;
+import io.apogeemq.common.access.PolicyType;
+import io.apogeemq.common.access.Resource;
+import io.apogeemq.common.access.Rule;
+import io.apogeemq.common.error.ErrorCategory;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireJson;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The rules of one user, in requests and replies.
+ *
+ * @param subject like {@code User:alice}
+ */
+public record AclInfo(String subject, List<Policy> policies) implements JsonBody {
+    private static final String USER = "User:";
+
+    /** @param policyType Custom or Default; empty: Custom */
+    public record Policy(String policyType, List<Entry> entries) implements JsonBody {
+        public Policy {
+            entries = List.copyOf(entries);
+        }
+
+        public static Policy read(JsonObject in) {
+            return new Policy(
+                    in.stringOr("policyType", ""),
+                    in.arrayOrEmpty("entries").toObjects(Entry::read));
+        }
+
+        @Override
+        public void write(JsonOut out) {
+            out.beginObject()
+                    .objects("entries", entries)
+                    .memberUnlessEmpty("policyType", policyType)
+                    .endObject();
+        }
+    }
+
+    /** A {@link Rule} in words. */
+    public record Entry(
+            String resource, List<String> actions, List<String> sourceIps, String decision)
+            implements JsonBody {
+        public Entry {
+            actions = List.copyOf(actions);
+            sourceIps = List.copyOf(sourceIps);
+        }
+
+        public static Entry read(JsonObject in) {
+            return new Entry(
+                    in.requireString("resource"),
+                    in.arrayOrEmpty("actions").toStrings(),
+                    in.arrayOrEmpty("sourceIps").toStrings(),
+                    in.requireString("decision"));
+        }
+
+        private static Entry of(Rule rule) {
+            return new Entry(
+                    rule.resource().toString(),
+                    Action.words(rule.actions()),
+                    rule.sources().patterns(),
+                    rule.decision().toString());
+        }
+
+        private Rule toRule(PolicyType policy) {
+            return new Rule(
+                    policy,
+                    Resource.parse(resource),
+                    Action.parseAll(actions),
+                    AddressSet.of(sourceIps),
+                    Decision.parse(decision));
+        }
+
+        @Override
+        public void write(JsonOut out) {
+            out.beginObject()
+                    .strings("actions", actions)
+                    .member("decision", decision)
+                    .member("resource", resource);
+            if (!sourceIps.isEmpty()) {
+                out.strings("sourceIps", sourceIps);
+            }
+            out.endObject();
+        }
+    }
+
+    public AclInfo {
+        policies = List.copyOf(policies);
+    }
+
+    public static AclInfo of(String username, List<Rule> rules) {
+        List<Policy> policies = new ArrayList<>();
+        for (PolicyType type : PolicyType.values()) {
+            List<Entry> entries =
+                    rules.stream().filter(rule -> rule.policy() == type).map(Entry::of).toList();
+            if (!entries.isEmpty()) {
+                policies.add(new Policy(type.toString(), entries));
+            }
+        }
+        return new AclInfo(subjectOf(username), policies);
+    }
+
+    public static AclInfo fromJson(byte[] body) {
+        return read(WireJson.object(body));
+    }
+
+    public static AclInfo read(JsonObject in) {
+        return new AclInfo(
+                in.stringOr("subject", ""), in.arrayOrEmpty("policies").toObjects(Policy::read));
+    }
+
+    public static String subjectOf(String username) {
+        return USER + username;
+    }
+
+    /** @throws MqException (caller) if the subject is no user */
+    public static String usernameOf(String subject) {
+        if (!subject.regionMatches(true, 0, USER, 0, USER.length())) {
+            throw new MqException(ErrorCategory.CALLER, "write the subject like User:alice");
+        }
+        return subject.substring(USER.length()).strip();
+    }
+
+    public String username() {
+        return usernameOf(subject);
+    }
+
+    /** @throws MqException (caller) if an entry is invalid */
+    public List<Rule> rules() {
+        List<Rule> rules = new ArrayList<>();
+        for (Policy policy : policies) {
+            PolicyType type =
+                    policy.policyType.isEmpty()
+                            ? PolicyType.CUSTOM
+                            : PolicyType.parse(policy.policyType);
+            policy.entries.forEach(entry -> rules.add(entry.toRule(type)));
+        }
+        return List.copyOf(rules);
+    }
+
+    @Override
+    public void write(JsonOut out) {
+        out.beginObject().objects("policies", policies).member("subject", subject).endObject();
+    }
+}
