@@ -55,17 +55,20 @@ final class History {
     Growth growth(int column, long now, long nowMillis) {
         long start = nowMillis - spanMillis;
         int base = newest;
-        for (int age = 0; age < count; age++) {
+long followedMillis = nowMillis;
+for (int age = 0; age < count; age++) {
             base = (newest - age + capacity) % capacity;
             if (rows[base * ROW] <= start) {
                 break;
             }
+            followedMillis = rows[base * ROW];
         }
-        return base < 0
-                ? new Growth(0, spanMillis)
-                : new Growth(
-                        now - rows[base * ROW + column],
-                        nowMillis - Math.max(rows[base * ROW], start));
+        if (base < 0) {
+            return new Growth(0, spanMillis);
+        }
+        // What grew in the step that the span cuts counts whole, so that step's time must too.
+        long beganMillis = Math.max(rows[base * ROW], Math.min(start, followedMillis - stepMillis));
+        return new Growth(now - rows[base * ROW + column], nowMillis - beganMillis);
     }
 
     record Growth(long amount, long millis) {

@@ -30,6 +30,20 @@ class BrokerStatsTest {
     }
 
     @Test
+    void steadyTrafficHasASteadyRateBetweenSamples() {
+        for (int second = 1; second <= 90; second++) {
+            send(100, 5_000);
+            clock.advance(Duration.ofSeconds(1));
+            if (second % 10 == 0) {
+                stats.sample();
+            }
+
+            assertEquals(100, stats.sendRates().tenSeconds(), 0.001, "second " + second);
+            assertEquals(100, stats.sendRates().minute(), 0.001, "second " + second);
+        }
+    }
+
+    @Test
     void dropsToZeroWithoutTraffic() {
         send(100, 5_000);
         passTenSeconds();
