@@ -50,8 +50,8 @@
         </div>
         @if(ui.policy().showsContent() && input.id().isBlank())
           <div class="toolbar">
-            <a class="button small" href="${selection.exportUrl("jsonl")}">@template.ui.icon(name = "download")JSONL</a>
-            <a class="button small" href="${selection.exportUrl("csv")}">@template.ui.icon(name = "download")CSV</a>
+            <a class="button small" href="${selection.exportUrl("jsonl", !view.problems().isEmpty())}">@template.ui.icon(name = "download")JSONL</a>
+            <a class="button small" href="${selection.exportUrl("csv", !view.problems().isEmpty())}">@template.ui.icon(name = "download")CSV</a>
           </div>
         @endif
       </div>
@@ -108,6 +108,7 @@
       <input type="hidden" name="from" value="${selection.from().isBlank() ? "" : String.valueOf(filter.beginMillis())}">
       <input type="hidden" name="to" value="${selection.to().isBlank() ? "" : String.valueOf(filter.endMillis())}">
       <p>${ui.t("dlq.redrive.everyPage")}</p>
+      @template.ui.partial(ui = ui, problems = view.problems())
       @if(wasRedriven)
         @template.ui.notice(tone = "warn", content = @`${ui.t("dlq.redrive.again")}`)
       @endif

@@ -8,7 +8,7 @@
 !{boolean hasCounts = view.queues().stream().allMatch(it -> it.skipped().isPresent());}
 <div class="card-head">
   <div>
-    <h2>${ui.t("group.reset.done")}</h2>
+    <h2>${ui.t(view.problems().isEmpty() ? "group.reset.done" : "group.reset.partly")}</h2>
     <p class="muted">${hasCounts ? ui.t("group.reset.did", view.skipped(), view.repeated()) : ui.t("group.broadcasting")}</p>
   </div>
   <a class="button" href="${Link.group(input.group()).url()}" autofocus>${ui.t("group.reset.watch")}</a>

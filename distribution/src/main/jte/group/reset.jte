@@ -31,6 +31,7 @@
   @else
     !{ResetPages.Moves moves = view.preview().get();}
     !{boolean hasCounts = moves.queues().stream().allMatch(it -> it.skipped().isPresent());}
+    @template.ui.problems(ui = ui, problems = moves.problems())
     <section class="card" id="moves" aria-live="polite">
       <div class="card-head">
         <div>
@@ -42,6 +43,7 @@
             <input type="hidden" name="topic" value="${moves.topic()}">
             <input type="hidden" name="plan" value="${moves.plan()}">
             <p class="form-error" role="alert"></p>
+            @template.ui.partial(ui = ui, problems = moves.problems())
             <button class="button primary ${moves.skipped() > 0 ? "danger" : ""}" id="apply" type="submit">${ui.t("group.reset.apply", input.group())}</button>
           </form>
         @endif

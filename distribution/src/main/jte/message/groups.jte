@@ -7,7 +7,7 @@
 <section class="card" id="states">
   <div class="card-head"><h2>${ui.t("message.groups")}</h2></div>
   @if(view.groups().isEmpty())
-    <p class="muted">${ui.t("message.groups.none")}</p>
+    <p class="muted">${ui.t(view.groupsKnown() ? "message.groups.none" : "message.groups.unknown")}</p>
   @else
     <div class="table-wrap"><table>
       <thead><tr>

@@ -1,5 +1,7 @@
 package io.apogeemq.console;
 
+import io.apogeemq.admin.doctor.Doctor;
+import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.console.broker.BrokerCensus;
 import io.apogeemq.console.broker.BrokerDirectory;
@@ -11,6 +13,7 @@ import io.apogeemq.console.frame.Site;
 import io.apogeemq.console.group.GroupDirectory;
 import io.apogeemq.console.overview.OverviewPage;
 import io.apogeemq.console.overview.SearchPage;
+import io.apogeemq.console.roster.Roster;
 import io.apogeemq.console.topic.TopicChanges;
 import io.apogeemq.console.topic.TopicDirectory;
 import io.apogeemq.console.topic.TopicListPage;
@@ -39,6 +42,7 @@ public final class Console implements AutoCloseable {
 
     private final ConsoleConfig config;
     private final String nameServers;
+    private final Fanout fanout = new Fanout();
     private final EventLoops loops = new EventLoops("console-io", 1, EventLoops.Transport.AUTO);
     private final HttpServer server =
             new HttpServer("console", loops, LIMITS, request -> site().handle(request));
@@ -120,16 +124,17 @@ public final class Console implements AutoCloseable {
         AdminClient admin = AdminClient.connect(nameServers);
         var all = new Site(new Guard(policy(), hosts), nameServers);
         all.onClose(admin::close);
-        Cached<GroupDirectory> groups = all.cached(FRESH, () -> GroupDirectory.read(admin));
-        Cached<BrokerDirectory> brokers = all.cached(FRESH, new BrokerCensus(admin)::take);
-        Cached<TopicDirectory> topics = all.cached(FRESH, () -> TopicDirectory.read(admin));
-        new OverviewPage(all, admin, brokers, topics, groups);
+        var roster = new Roster(admin, fanout);
+        Cached<GroupDirectory> groups = all.cached(FRESH, () -> GroupDirectory.read(admin, roster));
+        Cached<BrokerDirectory> brokers = all.cached(FRESH, new BrokerCensus(admin, roster)::take);
+        Cached<TopicDirectory> topics = all.cached(FRESH, () -> TopicDirectory.read(admin, roster));
+        new OverviewPage(all, new Doctor(admin, fanout), brokers, topics, groups);
         new SearchPage(all, brokers, topics, groups);
         new TopicListPage(all, topics);
-        new TopicChanges(all, admin);
-        new TopicPages(all, admin, groups);
+        new TopicChanges(all, admin, topics);
+        new TopicPages(all, admin, roster, groups);
         new BrokerPages(all, admin, brokers);
-        MessagingPages.declare(all, admin, groups);
+        MessagingPages.declare(all, admin, roster, groups);
         return all;
     }
 }

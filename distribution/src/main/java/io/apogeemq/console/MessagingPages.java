@@ -17,33 +17,35 @@ import io.apogeemq.console.message.TailPages;
 import io.apogeemq.console.pending.CopyJobPages;
 import io.apogeemq.console.pending.TimerPages;
 import io.apogeemq.console.pending.TransactionPages;
+import io.apogeemq.console.roster.Roster;
 import java.util.List;
 
 /** The list of the features about messages and their consumers. */
 final class MessagingPages {
     private MessagingPages() {}
 
-    static void declare(Site site, AdminClient admin, Cached<GroupDirectory> groups) {
+    static void declare(
+            Site site, AdminClient admin, Roster roster, Cached<GroupDirectory> groups) {
         List.of("message", "group", "deadletter", "pending").forEach(site::texts);
         site.stylesheet("messaging.css");
         site.script("tail.js");
         site.script("selection.js");
 
-        var finder = new MessageFinder(admin);
+        var finder = new MessageFinder(admin, roster);
         new SearchPages(site, finder);
-        new TailPages(site, admin);
+        new TailPages(site, admin, roster);
         new SendPages(site, admin);
-        new MessagePages(site, admin, finder);
+        new MessagePages(site, admin, roster, finder);
 
         new GroupListPage(site, groups);
-        new GroupPages(site, admin, groups);
-        new ResetPages(site, admin, groups);
+        new GroupPages(site, admin, roster, groups);
+        new ResetPages(site, admin, roster, groups);
 
         new DeadLetterGroupsPage(site, admin, finder, groups);
-        new DeadLetterPages(site, admin, finder, groups);
+        new DeadLetterPages(site, admin, roster, finder, groups);
 
-        new TimerPages(site, admin);
-        new TransactionPages(site, admin, finder);
-        new CopyJobPages(site, admin);
+        new TimerPages(site, admin, roster);
+        new TransactionPages(site, admin, roster, finder);
+        new CopyJobPages(site, admin, roster);
     }
 }

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The API for topics and brokers, on a master with a slave, and a second master. */
 class ClusterApiTest {
-    private static final Path OPEN_API = Path.of("..", "docs", "reference", "openapi.json");
 
     private static ConsoleCluster cluster;
     private static Http api;
@@ -43,10 +42,12 @@ class ClusterApiTest {
     void theShippedOpenApiFileIsTheOneThatIsServed() throws IOException {
         String served = api.text("/openapi.json");
         if (Boolean.getBoolean("docs.write")) {
-            Files.writeString(OPEN_API, served);
+            Files.writeString(OpenApiFile.PATH, served);
         }
 
-        assertTrue(served.equals(Files.readString(OPEN_API)), "write it with -Ddocs.write=true");
+        assertTrue(
+                served.equals(Files.readString(OpenApiFile.PATH)),
+                "write it with -Ddocs.write=true");
         JsonObject paths = WireJson.object(served).requireObject("paths");
         for (var route : cluster.console().site().routes()) {
             String path = route.pattern().replaceFirst("^/api/v1", "");
@@ -118,6 +119,20 @@ class ClusterApiTest {
         assertProblem(404, "Nowhere", api.post("/topics", "topic=t&cluster=Nowhere"));
         assertProblem(400, "'sort' must be one of", api.get("/topics?sort=colour"));
         assertProblem(405, "POST", api.get("/topics/t/delete"));
+    }
+
+    @Test
+    void refusesSeparatorsInAMessageAndATimeRangeThatEndsBeforeItBegins() {
+        cluster.createTopic("orders", 1);
+        for (String field : List.of("tag=a", "keys=a", "property=a%3Db", "property=a")) {
+            for (String separator : List.of("%01", "%02")) {
+                var answer =
+                        api.post("/topics/orders/messages?" + field + separator + "c%3Dd", "x");
+                assertEquals(400, answer.statusCode(), field + separator);
+            }
+        }
+        assertEquals(400, api.post("/dlq/billing/redrives", "from=-1m&to=-2m").statusCode());
+        assertEquals(400, api.get("/topics/orders/messages?from=-1m&to=-2m").statusCode());
     }
 
     @Test

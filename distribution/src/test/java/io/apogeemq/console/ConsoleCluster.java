@@ -1,5 +1,6 @@
 package io.apogeemq.console;
 
+import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
@@ -7,6 +8,7 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.console.roster.Roster;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
@@ -49,6 +51,11 @@ public final class ConsoleCluster implements AutoCloseable {
         return admin;
     }
 
+    /** As a console that has just started knows the brokers. */
+    public Roster roster() {
+        return new Roster(admin, new Fanout());
+    }
+
     public Console console() {
         return console;
     }
@@ -89,7 +96,7 @@ public final class ConsoleCluster implements AutoCloseable {
                         BrokerConfig.of(values, Optional.empty(), home.resolve(name)), loops);
         brokers.put(name, broker);
         broker.start();
-        String address = "127.0.0.1:" + broker.port();
+        String address = all.get("brokerIP1").split("=", 2)[1] + ":" + broker.port();
         Deadline.await(
                 () -> admin.cluster().brokerAt(address).isPresent(),
                 () -> "the NameServer does not know " + name);

@@ -153,6 +153,25 @@ class ConsoleSafetyTest {
     }
 
     @Test
+    void takesAFormFromPowerShellAndTellsOtherProgramsNamedMozillaWhatToDo() {
+        String path = "/api/v1/topics";
+        String shell = "Mozilla/5.0 (Windows NT; Windows NT 10.0; en-US) WindowsPowerShell/5.1";
+
+        assertEquals(
+                200, cluster.http().post(path, "topic=scripted", "User-Agent", shell).statusCode());
+        assertTrue(
+                cluster.http()
+                        .post(path, "topic=a", "User-Agent", "Mozilla/4")
+                        .body()
+                        .contains("Sec-Fetch-Site: none"));
+        assertEquals(
+                200,
+                cluster.http()
+                        .post(path, "topic=b", "User-Agent", "Mozilla/4", "Sec-Fetch-Site", "none")
+                        .statusCode());
+    }
+
+    @Test
     void otherSitesCanLinkToAPageButNotLoadIt() {
         String site = "Sec-Fetch-Site";
         String use = "Sec-Fetch-Dest";

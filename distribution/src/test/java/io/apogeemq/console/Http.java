@@ -9,6 +9,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -20,6 +22,10 @@ public record Http(String base) {
                     .version(HttpClient.Version.HTTP_1_1)
                     .proxy(HttpClient.Builder.NO_PROXY)
                     .build();
+
+    /** Every answer of the API that a test gets is checked against it. */
+    private static final Optional<OpenApiFile> OPEN_API =
+            Files.exists(OpenApiFile.PATH) ? Optional.of(new OpenApiFile()) : Optional.empty();
 
     public HttpResponse<String> get(String path, String... headers) {
         return send(request(path, headers).GET());
@@ -62,8 +68,11 @@ public record Http(String base) {
 
     private static HttpResponse<String> send(HttpRequest.Builder request) {
         try {
-            return CLIENT.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
-                    .get(Deadline.LONG.toSeconds(), TimeUnit.SECONDS);
+            HttpResponse<String> answer =
+                    CLIENT.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+                            .get(Deadline.LONG.toSeconds(), TimeUnit.SECONDS);
+            OPEN_API.ifPresent(file -> file.check(answer));
+            return answer;
         } catch (ExecutionException | TimeoutException | InterruptedException e) {
             throw new AssertionError(request.build().uri() + " was not answered", e);
         }

@@ -39,18 +39,18 @@ public final class MeasureConsole {
             PAGES.forEach(page -> millisAfterAChange(console, page));
         }
         System.out.println(
-                "| page | while it is open, median / worst | with empty caches, median / worst |");
+                "| page | while it is open, median / worst | after a change, median / worst |");
         System.out.println("|---|---|---|");
         for (String page : PAGES) {
             List<Double> open = new ArrayList<>();
-            List<Double> empty = new ArrayList<>();
+            List<Double> changed = new ArrayList<>();
             for (int round = 0; round < ROUNDS; round++) {
-                empty.add(millisAfterAChange(console, page));
+                changed.add(millisAfterAChange(console, page));
                 Thread.sleep(UNTIL_CACHES_ARE_OLD_MILLIS);
                 open.add(millis(console, page));
             }
             System.out.println(
-                    "| `" + page + "` | " + figures(open) + " | " + figures(empty) + " |");
+                    "| `" + page + "` | " + figures(open) + " | " + figures(changed) + " |");
         }
     }
 
@@ -85,7 +85,7 @@ public final class MeasureConsole {
         }
     }
 
-    /** Any action empties the caches, even this one, which is refused. */
+    /** Any action outdates the caches, even this one, which is refused. */
     private static double millisAfterAChange(Http console, String page) {
         console.post("/api/v1/topics", "topic=topic-0");
         return millis(console, page);

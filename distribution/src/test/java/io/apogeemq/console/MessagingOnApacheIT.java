@@ -14,6 +14,7 @@ import io.apogeemq.remoting.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,8 @@ class MessagingOnApacheIT {
 
             showsGroupsAndDeadLetters(http, sent);
             saysWhatIsMissing(http);
+            resets(http, admin, broker, "true");
+            resets(http, admin, broker, "false");
             assertEquals(groups, admin.cluster().contents(broker).groups().keySet());
         }
     }
@@ -86,16 +89,29 @@ class MessagingOnApacheIT {
         http.text("/transactions/given-up");
     }
 
+    /** Without useServerSideResetOffset the broker resets as RocketMQ 4 does. */
+    private static void resets(Http http, AdminClient admin, String broker, String onServer) {
+        admin.cluster().updateBrokerConfig(broker, Map.of("useServerSideResetOffset", onServer));
+        String path = "/api/v1/groups/billing/reset";
+        for (String target : List.of("latest", "earliest", "latest")) {
+            String plan = http.json(path + "?topic=orders&to=" + target).requireString("plan");
+
+            http.json(path, "topic=orders&plan=" + plan);
+
+            assertEquals(
+                    target.equals("latest") ? 0 : 20,
+                    admin.backlog().ofGroup("billing", "orders").topics().get(0).lag().behind());
+        }
+        assertEquals(20, http.json(path + "?topic=orders&to=earliest").requireLong("repeated"));
+        assertEquals(400, http.post(path, "topic=orders&plan=apache:0:999").statusCode());
+        assertEquals(
+                400, http.get("/api/v1/groups/stranger/reset?topic=orders&to=latest").statusCode());
+    }
+
     private static void saysWhatIsMissing(Http http) {
         assertTrue(http.text("/groups").contains("tell only offsets"));
         assertTrue(http.text("/dlq/billing").contains("You can search and export"));
-        assertTrue(
-                http.text("/groups/billing/reset?topic=orders&to=earliest")
-                        .contains("resetOffsetByTime"));
-        assertEquals(
-                501,
-                http.post("/api/v1/groups/billing/reset", "topic=orders&plan=apache:0:0")
-                        .statusCode());
+
         assertEquals(501, http.post("/api/v1/dlq/billing/redrives", "all=true").statusCode());
         for (String page : List.of("/timers", "/transactions", "/copy-jobs")) {
             assertEquals(501, http.get(page).statusCode(), page);

@@ -166,7 +166,10 @@ class MessagingRoutesTest {
             MessagingPages.declare(
                     site,
                     cluster.admin(),
-                    site.cached(Deadline.LONG, () -> GroupDirectory.read(cluster.admin())));
+                    cluster.roster(),
+                    site.cached(
+                            Deadline.LONG,
+                            () -> GroupDirectory.read(cluster.admin(), cluster.roster())));
             server = new HttpServer("walk", loops, HttpLimits.SMALL, site);
             server.start("127.0.0.1", 0);
             http = new Http("http://127.0.0.1:" + server.port());

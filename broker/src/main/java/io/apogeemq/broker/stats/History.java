@@ -55,8 +55,8 @@ final class History {
     Growth growth(int column, long now, long nowMillis) {
         long start = nowMillis - spanMillis;
         int base = newest;
-long followedMillis = nowMillis;
-for (int age = 0; age < count; age++) {
+        long followedMillis = nowMillis;
+        for (int age = 0; age < count; age++) {
             base = (newest - age + capacity) % capacity;
             if (rows[base * ROW] <= start) {
                 break;

@@ -139,6 +139,28 @@ public final class Messages {
                 "key '" + key + "'");
     }
 
+    /**
+     * Like {@link #byKey}, on one broker and in any order.
+     *
+     * @throws NotFoundException if it has none, with the reason that it gives
+     */
+    public List<LocatedMessage> byKeyOn(BrokerNode broker, KeySearch search, String key) {
+        var header =
+                new QueryMessageRequestHeader(
+                        search.topic(),
+                        key,
+                        search.maxMessages(),
+                        search.beginMillis(),
+                        search.endMillis(),
+                        false,
+                        "K");
+        return messagesOn(broker.brokerName(), broker.address(), header, "key '" + key + "'")
+                .stream()
+                .filter(message -> message.keys().contains(key) || hasUniqueKey(message, key))
+                .map(message -> new LocatedMessage(broker.brokerName(), message))
+                .toList();
+    }
+
     /** The newest messages with a tag; not all brokers support this. */
     public KeyMatches byTag(KeySearch search, String tag) {
         return query(

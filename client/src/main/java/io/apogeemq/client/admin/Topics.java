@@ -234,20 +234,19 @@ public final class Topics {
         SortedSet<String> groups = new TreeSet<>();
         List<BrokerData> brokers =
                 findRoute(topic).map(TopicRouteData::brokerDatas).orElse(List.of());
-        for (BrokerData broker : brokers) {
-            groups.addAll(
-                    GroupList.fromJson(
-                                    calls.ask(
-                                                    "the groups of topic '" + topic + "'",
-                                                    addressOf(broker),
-                                                    RemotingCommand.request(
-                                                            RequestCode.QUERY_TOPIC_CONSUME_BY_WHO,
-                                                            new QueryTopicConsumeByWhoRequestHeader(
-                                                                    topic)))
-                                            .body())
-                            .groupList());
-        }
+        brokers.forEach(broker -> groups.addAll(groupsOn(addressOf(broker), topic)));
         return groups;
+    }
+
+    /** Like {@link #groups}, on one broker. */
+    public SortedSet<String> groupsOn(String brokerAddress, String topic) {
+        var request =
+                RemotingCommand.request(
+                        RequestCode.QUERY_TOPIC_CONSUME_BY_WHO,
+                        new QueryTopicConsumeByWhoRequestHeader(topic));
+        byte[] body =
+                calls.ask("the groups of topic '" + topic + "'", brokerAddress, request).body();
+        return new TreeSet<>(GroupList.fromJson(body).groupList());
     }
 
     /**

@@ -1,10 +1,10 @@
 package io.apogeemq.console.broker;
 
 import io.apogeemq.admin.cluster.BrokerRow;
-import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.console.roster.Roster;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,25 +23,33 @@ import java.util.stream.Collectors;
  * <p>Threads: safe for any thread.
  */
 public final class BrokerCensus {
-    private static final Duration MEMORY = Duration.ofHours(1);
+    /** Longer than it takes to be refused a connection. */
+    private static final Duration FROZEN_AFTER = Duration.ofSeconds(1);
+
     private static final Comparator<Broker> ORDER =
             Comparator.comparing(Broker::cluster)
                     .thenComparing(Broker::brokerName)
                     .thenComparing(broker -> broker.state() == Broker.State.GONE)
                     .thenComparingLong(Broker::brokerId);
 
-    private record Reply(BrokerNode node, Asked<BrokerRow> status, Optional<HaStatus> slaves) {}
+    private record Reply(
+            BrokerNode node,
+            Asked<BrokerRow> status,
+            boolean isFrozen,
+            Optional<HaStatus> slaves) {}
 
     private final AdminClient admin;
+    private final Roster roster;
     private List<Broker> before = List.of(); // guarded by this
 
-    public BrokerCensus(AdminClient admin) {
+    public BrokerCensus(AdminClient admin, Roster roster) {
         this.admin = admin;
+        this.roster = roster;
     }
 
     /** Takes one or two requests to each broker, in parallel. */
     public BrokerDirectory take() {
-        List<BrokerNode> nodes = admin.cluster().brokers();
+        List<BrokerNode> nodes = roster.registered();
         long nowMillis = System.currentTimeMillis();
         Set<String> replicated =
                 nodes.stream()
@@ -49,7 +57,13 @@ public final class BrokerCensus {
                         .map(BrokerNode::brokerName)
                         .collect(Collectors.toSet());
         List<Reply> replies =
-                new Fanout().each(nodes, node -> ask(node, replicated.contains(node.brokerName())));
+                roster.fanout()
+                        .each(nodes, node -> ask(node, replicated.contains(node.brokerName())));
+        roster.setFrozen(
+                replies.stream()
+                        .filter(Reply::isFrozen)
+                        .map(it -> it.node().address())
+                        .collect(Collectors.toSet()));
         Map<String, Reply> masters =
                 replies.stream()
                         .filter(reply -> reply.node().isMaster())
@@ -64,11 +78,13 @@ public final class BrokerCensus {
 
     private Reply ask(BrokerNode node, boolean hasSlaves) {
         String address = node.address();
+        long beganNanos = System.nanoTime();
         Asked<BrokerRow> status =
                 Asked.of(address, () -> new BrokerRow(node, admin.cluster().brokerStatus(address)));
         return new Reply(
                 node,
                 status,
+                status.isSilent() && System.nanoTime() - beganNanos > FROZEN_AFTER.toNanos(),
                 node.isMaster() && hasSlaves
                         ? status.then(() -> admin.cluster().haStatus(address)).answer()
                         : Optional.empty());
@@ -127,7 +143,7 @@ public final class BrokerCensus {
         List<Broker> all = new ArrayList<>(listed);
         for (Broker known : before) {
             if (!addressesNow.contains(known.address())
-                    && nowMillis - known.listedMillis() < MEMORY.toMillis()
+                    && nowMillis - known.listedMillis() < Roster.MEMORY.toMillis()
                     && !namesJoined.remove(known.brokerName())) {
                 all.add(known.gone());
             }

@@ -15,6 +15,8 @@ import io.apogeemq.console.message.Found;
 import io.apogeemq.console.message.MessageFinder;
 import io.apogeemq.console.message.MessageRow;
 import io.apogeemq.console.message.Search;
+import io.apogeemq.console.roster.Roster;
+import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.lag.GroupSummary;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
@@ -64,12 +66,16 @@ public final class DeadLetterPages {
     private final Cached<GroupDirectory> directory;
 
     public DeadLetterPages(
-            Site site, AdminClient admin, MessageFinder finder, Cached<GroupDirectory> directory) {
+            Site site,
+            AdminClient admin,
+            Roster roster,
+            MessageFinder finder,
+            Cached<GroupDirectory> directory) {
         this.admin = admin;
         this.letters = new Letters(finder);
         this.directory = directory;
-        this.redrivePages = new RedrivePages(site, admin, finder);
-        new Exports(site, admin);
+        this.redrivePages = new RedrivePages(site, admin, roster, finder);
+        new Exports(site, admin, roster);
         site.view("/dlq/{group}", Query.class, Listing.class, this::list)
                 .page("deadletter/letters.jte")
                 .api("Search the dead letters of a group, the latest first");
@@ -112,6 +118,7 @@ public final class DeadLetterPages {
                 Stream.concat(
                                 found.problems().stream(),
                                 redrives.stream().flatMap(it -> it.problems().stream()))
+                        .distinct()
                         .toList(),
                 groups.find(selection.group())
                         .map(GroupSummary::deadLetters)
@@ -123,7 +130,7 @@ public final class DeadLetterPages {
     private Optional<RedrivePages.Redrives> redrives(String group) {
         try {
             return Optional.of(redrivePages.of(group));
-        } catch (MqException e) {
+        } catch (MqException | HttpError e) {
             return e instanceof BrokerRefusedException refused
                             && refused.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED
                     ? Optional.empty()

@@ -6,11 +6,13 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.frame.Call;
 import io.apogeemq.console.frame.Csv;
 import io.apogeemq.console.frame.Download;
 import io.apogeemq.console.frame.Site;
 import io.apogeemq.console.message.BodyView;
+import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.Response;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import java.io.IOException;
@@ -27,26 +29,32 @@ import java.util.Set;
 final class Exports {
     private static final String JSON_LINES = "application/x-ndjson";
 
-    private final AdminClient admin;
+    /** The dead letters to export. */
+    record Query(Selection selection, @Doc("Go on although a broker has left") boolean partial) {}
 
-    Exports(Site site, AdminClient admin) {
+    private final AdminClient admin;
+    private final Roster roster;
+
+    Exports(Site site, AdminClient admin, Roster roster) {
         this.admin = admin;
+        this.roster = roster;
         site.stream(
                 "/dlq/{group}/export.jsonl",
-                Selection.class,
+                Query.class,
                 JSON_LINES,
                 "Export dead letters, a line for each, with the members that mqadmin prints",
                 this::jsonLines);
         site.stream(
                 "/dlq/{group}/export.csv",
-                Selection.class,
+                Query.class,
                 "text/csv",
                 "Export dead letters for a spreadsheet",
                 this::csv);
     }
 
-    private Response jsonLines(Call call, Selection selection) {
-        DeadLetterFilter filter = filter(call, selection);
+    private Response jsonLines(Call call, Query query) {
+        Selection selection = query.selection();
+        DeadLetterFilter filter = filter(call, query);
         return Download.of(
                 "dead-letters-" + selection.group() + ".jsonl",
                 JSON_LINES,
@@ -62,8 +70,9 @@ final class Exports {
         }
     }
 
-    private Response csv(Call call, Selection selection) {
-        DeadLetterFilter filter = filter(call, selection);
+    private Response csv(Call call, Query query) {
+        Selection selection = query.selection();
+        DeadLetterFilter filter = filter(call, query);
         return Download.csv(
                 "dead-letters-" + selection.group() + ".csv",
                 csv -> {
@@ -99,8 +108,9 @@ final class Exports {
                 text.isPresent() ? "" : Base64.getEncoder().encodeToString(body.bytes()));
     }
 
-    private static DeadLetterFilter filter(Call call, Selection selection) {
+    private DeadLetterFilter filter(Call call, Query query) {
         call.policy().requireContent();
-        return selection.filter(call, Set.of());
+        roster.all().wholeUnless(query.partial());
+        return query.selection().filter(call, Set.of());
     }
 }

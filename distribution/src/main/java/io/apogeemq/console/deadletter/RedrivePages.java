@@ -1,24 +1,23 @@
 package io.apogeemq.console.deadletter;
 
 import io.apogeemq.client.admin.AdminClient;
-import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.console.api.Default;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.api.Range;
-import io.apogeemq.console.fanout.Answers;
 import io.apogeemq.console.frame.Call;
 import io.apogeemq.console.frame.Link;
 import io.apogeemq.console.frame.Site;
 import io.apogeemq.console.message.MessageFinder;
 import io.apogeemq.console.message.MessageRow;
+import io.apogeemq.console.roster.Answers;
+import io.apogeemq.console.roster.Lineup;
+import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
 import io.apogeemq.remoting.protocol.redrive.RedriveStatus;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -47,15 +46,15 @@ public final class RedrivePages {
             String topic,
             @Doc("Messages a second on each broker") @Default("1000") @Range(min = 1, max = 100_000)
                     int rate,
-            @Doc("Only count them") boolean dryRun) {}
+            @Doc("Only count them") boolean dryRun,
+            @Doc("Go on although a broker is missing") boolean partial) {}
 
     /** Names a group. */
     public record Name(String group) {}
 
     /** Redrives, the latest first. */
     public record Redrives(
-            List<Redrive> redrives,
-            @Doc("Of brokers that refused or did not respond") List<String> problems) {
+            List<Redrive> redrives, @Doc("Why brokers are missing") List<String> problems) {
 
         private static Redrives of(Answers<List<Redrive>> answers) {
             return new Redrives(
@@ -80,10 +79,12 @@ public final class RedrivePages {
     }
 
     private final AdminClient admin;
+    private final Roster roster;
     private final Letters letters;
 
-    public RedrivePages(Site site, AdminClient admin, MessageFinder finder) {
+    public RedrivePages(Site site, AdminClient admin, Roster roster, MessageFinder finder) {
         this.admin = admin;
+        this.roster = roster;
         this.letters = new Letters(finder);
         site.view("/dlq/{group}/redrives", Name.class, Redrives.class, (call, in) -> of(in.group()))
                 .api("Show the progress of the latest redrives of a group");
@@ -101,14 +102,19 @@ public final class RedrivePages {
 
     /** The latest redrives of a group. */
     Redrives of(String group) {
-        return ask(
-                brokers(group), address -> admin.deadLetters().redrives(address, group).redrives());
+        return Redrives.of(
+                ask(
+                        brokers(group),
+                        address -> admin.deadLetters().redrives(address, group).redrives()));
     }
 
     private Redrives stop(Call call, Name name) {
-        return ask(
-                brokers(name.group()),
-                address -> admin.deadLetters().stopRedrive(address, name.group()).redrives());
+        String group = name.group();
+        return everywhere(
+                "stopped",
+                ask(
+                        brokers(group).masters(),
+                        address -> admin.deadLetters().stopRedrive(address, group).redrives()));
     }
 
     private Redrives start(Call call, Order order) {
@@ -122,14 +128,14 @@ public final class RedrivePages {
             throw new HttpError(400, call.ui().t("dlq.tooManyIds", MAX_IDS));
         }
         String target = target(call, order);
-        List<BrokerNode> brokers = new ArrayList<>(brokers(selection.group()));
+        selection.filter(call, Set.of()); // its mistakes come before those of the cluster
+        Lineup brokers = brokers(selection.group()).masters();
         List<MessageRow> named =
                 order.id().stream().map(id -> letters.latest(call, selection, id.strip())).toList();
         if (!named.isEmpty()) {
-            brokers.removeIf(
-                    broker ->
-                            named.stream()
-                                    .noneMatch(it -> it.brokerName().equals(broker.brokerName())));
+            brokers =
+                    brokers.named(
+                            named.stream().map(MessageRow::brokerName).collect(Collectors.toSet()));
         }
         Set<String> offsetIds =
                 named.stream().map(MessageRow::offsetMsgId).collect(Collectors.toSet());
@@ -140,7 +146,26 @@ public final class RedrivePages {
                         target,
                         order.rate(),
                         order.dryRun());
-        return ask(brokers, address -> List.of(admin.deadLetters().redrive(address, redrive)));
+        return everywhere(
+                "started",
+                ask(
+                        brokers.wholeUnless(order.partial()),
+                        address -> List.of(admin.deadLetters().redrive(address, redrive))));
+    }
+
+    /** A change that a broker has failed to make is an error, which says what the others did. */
+    private static Redrives everywhere(String done, Answers<List<Redrive>> answers) {
+        if (!answers.failures().isEmpty()) {
+            throw new HttpError(
+                    502,
+                    "the redrive has %s on %d of %d brokers; %s"
+                            .formatted(
+                                    done,
+                                    answers.values().size(),
+                                    answers.values().size() + answers.problems().size(),
+                                    String.join("; ", answers.problems())));
+        }
+        return Redrives.of(answers);
     }
 
     private static String target(Call call, Order order) {
@@ -154,22 +179,17 @@ public final class RedrivePages {
         };
     }
 
-    private List<BrokerNode> brokers(String group) {
-        List<String> addresses =
-                admin.topics().addresses(admin.deadLetters().topic(group), Optional.empty());
-        return Answers.onePerName(admin).stream()
-                .filter(broker -> addresses.contains(broker.address()))
-                .toList();
+    private Lineup brokers(String group) {
+        return roster.of(admin.deadLetters().topic(group));
     }
 
-    private static Redrives ask(
-            List<BrokerNode> brokers, Function<String, List<RedriveStatus>> request) {
-        return Redrives.of(
-                Answers.of(
-                        brokers,
+    private static Answers<List<Redrive>> ask(
+            Lineup brokers, Function<String, List<RedriveStatus>> request) {
+        return brokers.ask(
                         broker ->
                                 request.apply(broker.address()).stream()
                                         .map(status -> Redrive.of(broker.brokerName(), status))
-                                        .toList()));
+                                        .toList())
+                .requireAny();
     }
 }

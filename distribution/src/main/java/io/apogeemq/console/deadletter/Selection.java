@@ -4,6 +4,7 @@ import io.apogeemq.common.group.GroupName;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.frame.Call;
 import io.apogeemq.console.frame.Link;
+import io.apogeemq.console.message.Search;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import java.util.Set;
 
@@ -21,12 +22,13 @@ public record Selection(
     }
 
     /** The download of the selected dead letters. */
-    public String exportUrl(String format) {
+    public String exportUrl(String format, boolean isPartial) {
         return Link.to("dlq", group, "export." + format)
                 .with("key", key)
                 .with("originTopic", originTopic)
                 .with("from", from)
                 .with("to", to)
+                .with("partial", isPartial ? "true" : "")
                 .api();
     }
 
@@ -39,11 +41,9 @@ public record Selection(
         if (!key.isBlank()) {
             call.policy().requireContent();
         }
-        return new DeadLetterFilter(
-                offsetIds,
-                key.strip(),
-                originTopic.strip(),
-                from.isBlank() ? 0 : call.ui().parseTime(from),
-                to.isBlank() ? Long.MAX_VALUE : call.ui().parseTime(to));
+        long begin = from.isBlank() ? 0 : call.ui().parseTime(from);
+        long end = to.isBlank() ? Long.MAX_VALUE : call.ui().parseTime(to);
+        Search.requireOrder(call, begin, end);
+        return new DeadLetterFilter(offsetIds, key.strip(), originTopic.strip(), begin, end);
     }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A value that is read from the cluster once for all visitors, and only when one asks.
@@ -70,6 +71,18 @@ public final class Cached<T> {
             if (!isYoungerThan(maxAge)) {
                 startReading();
             }
+        }
+    }
+
+    /** Shows a change at once, without the wait for a reading. One from before the change is dropped. */
+    public void amend(UnaryOperator<T> change) {
+        synchronized (this) {
+            last =
+                    last == null || last.isCompletedExceptionally()
+                            ? null
+                            : CompletableFuture.completedFuture(change.apply(last.join()));
+            lastNanos = Math.min(lastNanos, System.nanoTime() - maxAge.toNanos());
+            next = null;
         }
     }
 

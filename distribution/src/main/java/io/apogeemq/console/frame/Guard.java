@@ -4,7 +4,6 @@ import io.apogeemq.http.HttpError;
 import io.apogeemq.http.Request;
 import io.apogeemq.http.Response;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -64,8 +63,13 @@ public final class Guard {
                             + " (mqstandalone: --consoleHosts)");
         }
         boolean isReading = request.method().equals("GET") || request.method().equals("HEAD");
-        if (!isOwn(request, isReading) && !(isReading && isFollowedLink(request))) {
+        if (!isOwn(request) && !(isReading && isFollowedLink(request))) {
             throw new HttpError(403, "the console takes no requests from other web sites");
+        }
+        if (!isReading && mayBeOldBrowser(request)) {
+            throw new HttpError(
+                    403,
+                    "this request may come from another web site; a program that calls itself Mozilla must send JSON as application/json, or the header 'Sec-Fetch-Site: none'");
         }
     }
 
@@ -105,21 +109,26 @@ public final class Guard {
         return request.header("Host").orElse("").toLowerCase(Locale.ROOT);
     }
 
-    private static boolean isOwn(Request request, boolean isReading) {
-        Optional<String> site = request.header("Sec-Fetch-Site");
-        if (site.isPresent() && !Set.of("same-origin", "none").contains(site.get())) {
-            return false;
-        }
-        Optional<String> origin = request.header("Origin");
-        if (origin.isPresent()) {
-            return origin.get().equalsIgnoreCase("http://" + host(request))
-                    || origin.get().equalsIgnoreCase("https://" + host(request));
-        }
-        // A browser too old for both headers can still post a form from any site, but never JSON.
-        return isReading
-                || site.isPresent()
-                || request.mediaType().equals("application/json")
-                || !request.header("User-Agent").orElse("").startsWith("Mozilla/");
+    private static boolean isOwn(Request request) {
+        return request.header("Sec-Fetch-Site")
+                        .map(Set.of("same-origin", "none")::contains)
+                        .orElse(true)
+                && request.header("Origin")
+                        .map(
+                                it ->
+                                        it.equalsIgnoreCase("http://" + host(request))
+                                                || it.equalsIgnoreCase("https://" + host(request)))
+                        .orElse(true);
+    }
+
+    /** One that is too old for both headers can still post a form from any site, but never JSON. */
+    private static boolean mayBeOldBrowser(Request request) {
+        String agent = request.header("User-Agent").orElse("");
+        return request.header("Sec-Fetch-Site").isEmpty()
+                && request.header("Origin").isEmpty()
+                && !request.mediaType().equals("application/json")
+                && agent.startsWith("Mozilla/")
+                && !agent.contains("PowerShell/");
     }
 
     /** Links from a chat or an alert must open. */

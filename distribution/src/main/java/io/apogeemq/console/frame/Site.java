@@ -99,7 +99,7 @@ public final class Site implements Handler, AutoCloseable {
         return new Endpoint<>(this, "GET", path, input, output, read);
     }
 
-    /** Declares a change, with POST. The policy must allow it; it is logged, and empties caches. */
+    /** Declares a change, with POST. The policy must allow it; it is logged, and outdates caches. */
     public <I, O> Endpoint<I, O> action(
             String path, Class<I> input, Class<O> output, BiFunction<Call, I, O> change) {
         return new Endpoint<>(
@@ -115,7 +115,7 @@ public final class Site implements Handler, AutoCloseable {
                         isDone = true;
                         return result;
                     } finally {
-                        caches.forEach(Cached::forget);
+                        caches.forEach(cached -> cached.amend(same -> same));
                         Request request = call.request();
                         log.info(
                                 "console action path={} peer={} done={}",

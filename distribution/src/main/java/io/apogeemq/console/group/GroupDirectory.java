@@ -1,11 +1,11 @@
 package io.apogeemq.console.group;
 
 import io.apogeemq.client.admin.AdminClient;
-import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicName;
-import io.apogeemq.console.fanout.Answers;
+import io.apogeemq.console.roster.Answers;
+import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.protocol.lag.GroupSummary;
 import io.apogeemq.remoting.protocol.lag.GroupSummary.Letters;
@@ -33,21 +33,14 @@ public record GroupDirectory(List<GroupSummary> groups, List<String> problems) {
     }
 
     /** Asks the master of each broker name, or else its first slave. */
-    public static GroupDirectory read(AdminClient admin) {
+    public static GroupDirectory read(AdminClient admin, Roster roster) {
+        Answers<Rows> answers = roster.all().ask(broker -> rows(admin, broker.address()));
         SortedMap<String, GroupSummary> all = new TreeMap<>();
-        List<String> problems = new ArrayList<>();
-        boolean lacksDeadLetters = false;
-        for (BrokerNode broker : Answers.onePerName(admin)) {
-            try {
-                var rows = admin.backlog().summaries(broker.address());
-                lacksDeadLetters |= rows.isEmpty();
-                rows.orElseGet(() -> fromOffsets(admin, broker.address()))
-                        .forEach(row -> all.merge(row.group(), row, GroupSummary::plus));
-            } catch (MqException e) {
-                problems.add(e.getMessage());
-            }
+        for (Rows rows : answers.values()) {
+            rows.groups().forEach(row -> all.merge(row.group(), row, GroupSummary::plus));
         }
-        if (lacksDeadLetters) {
+        List<String> problems = new ArrayList<>(answers.problems());
+        if (answers.values().stream().anyMatch(Rows::lacksDeadLetters)) {
             try {
                 countDeadLetters(admin, all);
             } catch (MqException e) {
@@ -78,6 +71,15 @@ public record GroupDirectory(List<GroupSummary> groups, List<String> problems) {
                                                         + group
                                                         + "'")
                                         : new HttpError(503, problems.get(0)));
+    }
+
+    private record Rows(List<GroupSummary> groups, boolean lacksDeadLetters) {}
+
+    private static Rows rows(AdminClient admin, String address) {
+        return admin.backlog()
+                .summaries(address)
+                .map(groups -> new Rows(groups, false))
+                .orElseGet(() -> new Rows(fromOffsets(admin, address), true));
     }
 
     /** RocketMQ's brokers tell the members only group by group, so they stay unknown. */

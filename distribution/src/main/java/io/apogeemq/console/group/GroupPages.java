@@ -10,12 +10,13 @@ import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.console.api.Doc;
-import io.apogeemq.console.fanout.Answers;
 import io.apogeemq.console.frame.Cached;
 import io.apogeemq.console.frame.Call;
 import io.apogeemq.console.frame.Page;
 import io.apogeemq.console.frame.Paging;
 import io.apogeemq.console.frame.Site;
+import io.apogeemq.console.roster.Answers;
+import io.apogeemq.console.roster.Roster;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.protocol.group.ConsumerConnection;
 import io.apogeemq.remoting.protocol.lag.GroupSummary;
@@ -102,10 +103,13 @@ public final class GroupPages {
     public record Settings(List<BrokerSettings> brokers, List<String> problems) {}
 
     private final AdminClient admin;
+    private final Roster roster;
     private final Cached<GroupDirectory> directory;
 
-    public GroupPages(Site site, AdminClient admin, Cached<GroupDirectory> directory) {
+    public GroupPages(
+            Site site, AdminClient admin, Roster roster, Cached<GroupDirectory> directory) {
         this.admin = admin;
+        this.roster = roster;
         this.directory = directory;
         site.view("/groups/{group}", Query.class, Progress.class, this::progress)
                 .page("group/lag.jte")
@@ -130,9 +134,9 @@ public final class GroupPages {
         String group = query.group();
         GroupSummary listed = directory.get().require(group);
         Answers<List<TopicLag>> answers =
-                Answers.of(
-                        Answers.onePerName(admin),
-                        broker -> admin.backlog().onBroker(broker.address(), group, ""));
+                roster.all()
+                        .ask(broker -> admin.backlog().onBroker(broker.address(), group, ""))
+                        .requireAny();
         List<TopicLag> topics = answers.values().stream().flatMap(List::stream).toList();
         Lag lag = Lag.sum(topics.stream().map(TopicLag::lag));
         var current =
@@ -162,15 +166,16 @@ public final class GroupPages {
 
     private Diagnosis explain(Call call, Name name) {
         directory.get().require(name.group());
-        return new ConsumerExplainer(admin).explain(name.group());
+        return new ConsumerExplainer(admin, roster.fanout(), ConsumerExplainer.DEFAULT_PATIENCE)
+                .explain(name.group());
     }
 
     private Members members(Call call, Name name) {
         directory.get().require(name.group());
         Answers<Optional<ConsumerConnection>> answers =
-                Answers.of(
-                        Answers.onePerName(admin),
-                        broker -> admin.groups().members(broker.address(), name.group()));
+                roster.all()
+                        .ask(broker -> admin.groups().members(broker.address(), name.group()))
+                        .requireAny();
         Optional<ConsumerConnection> fullest =
                 answers.values().stream()
                         .flatMap(Optional::stream)
@@ -205,18 +210,20 @@ public final class GroupPages {
         directory.get().require(name.group());
         // From the whole table: RocketMQ's brokers create a group when they are asked for one.
         Answers<Optional<BrokerSettings>> answers =
-                Answers.of(
-                        Answers.onePerName(admin),
-                        broker ->
-                                Optional.ofNullable(
-                                                admin.cluster()
-                                                        .contents(broker.address())
-                                                        .groups()
-                                                        .get(name.group()))
-                                        .map(
-                                                it ->
-                                                        new BrokerSettings(
-                                                                broker.brokerName(), texts(it))));
+                roster.all()
+                        .ask(
+                                broker ->
+                                        Optional.ofNullable(
+                                                        admin.cluster()
+                                                                .contents(broker.address())
+                                                                .groups()
+                                                                .get(name.group()))
+                                                .map(
+                                                        it ->
+                                                                new BrokerSettings(
+                                                                        broker.brokerName(),
+                                                                        texts(it))))
+                        .requireAny();
         return new Settings(
                 answers.values().stream().flatMap(Optional::stream).toList(), answers.problems());
     }

@@ -1,9 +1,13 @@
 package io.apogeemq.console.group;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.console.roster.Answers;
+import io.apogeemq.console.roster.Lineup;
+import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
@@ -14,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -37,24 +42,40 @@ final class Reset {
     private final AdminClient admin;
     private final String group;
     private final String topic;
-    private final Map<String, String> masters = new HashMap<>();
+    private final Lineup masters;
+    private final Map<String, RocketMqReset> withoutPreviews = new HashMap<>();
 
-    Reset(AdminClient admin, String group, String topic) {
+    /** What a reset does, and which brokers it leaves out. */
+    record Outcome(List<OffsetMove> moves, List<String> problems) {}
+
+    Reset(AdminClient admin, Roster roster, String group, String topic) {
         this.admin = admin;
         this.group = group;
         this.topic = topic;
+        this.masters = roster.of(topic).masters();
     }
 
     /** What a reset to this time would do now. */
-    List<OffsetMove> preview(long millis) {
+    Outcome preview(long millis) {
         var header =
                 new ResetOffsetRequestHeader(topic, group, ALL_QUEUES, NO_OFFSET, millis, true);
-        List<OffsetMove> moves = new ArrayList<>();
-        for (String address : admin.topics().addresses(topic, Optional.empty())) {
-            moves.addAll(preview(address, header));
-        }
-        moves.sort(Comparator.comparing(OffsetMove::queue));
-        return moves;
+        Answers<List<OffsetMove>> answers =
+                masters.ask(
+                                broker ->
+                                        preview(broker, header)
+                                                .orElseGet(
+                                                        () ->
+                                                                new RocketMqReset(
+                                                                                admin, broker,
+                                                                                group, topic)
+                                                                        .preview(millis)))
+                        .requireAny();
+        return new Outcome(
+                answers.values().stream()
+                        .flatMap(List::stream)
+                        .sorted(Comparator.comparing(OffsetMove::queue))
+                        .toList(),
+                answers.problems());
     }
 
     /** {@code broker:queue:offset}, separated by commas. */
@@ -64,48 +85,89 @@ final class Reset {
                 .collect(Collectors.joining(","));
     }
 
-    /** Changes nothing unless every broker accepts its part of the plan. */
-    List<OffsetMove> apply(String plan) {
+    /**
+     * Changes nothing unless every broker accepts its part of the plan.
+     *
+     * @param isPartAccepted whether brokers of the topic may be left out
+     */
+    Outcome apply(String plan, boolean isPartAccepted) {
         SortedMap<MessageQueue, Long> targets = parse(plan);
-        targets.forEach((queue, offset) -> preview(master(queue), header(queue, offset)));
+        targets.forEach(this::check);
+        List<String> leftOut = new ArrayList<>(masters.wholeUnless(isPartAccepted).missing());
+        for (BrokerNode broker : masters.brokers()) {
+            if (targets.keySet().stream()
+                    .noneMatch(it -> it.brokerName().equals(broker.brokerName()))) {
+                leftOut.add("the plan has no queue of broker '" + broker.brokerName() + "'");
+            }
+        }
+        if (!isPartAccepted && !leftOut.isEmpty()) {
+            throw new HttpError(
+                    409,
+                    "nothing was done: " + leftOut.get(0) + "; preview again, or add partial=true");
+        }
+
         List<OffsetMove> done = new ArrayList<>();
         try {
-            targets.forEach(
-                    (queue, offset) ->
-                            done.addAll(
-                                    admin.backlog().reset(master(queue), header(queue, offset))));
+            targets.forEach((queue, offset) -> done.addAll(move(queue, offset)));
         } catch (MqException e) {
             throw new HttpError(
                     502,
                     "%d of %d queues were reset, then: %s; send the same plan again to finish"
                             .formatted(done.size(), targets.size(), e.getMessage()));
         }
-        return done;
+        return new Outcome(done, leftOut);
     }
 
-    private List<OffsetMove> preview(String address, ResetOffsetRequestHeader header) {
+    static ResetOffsetRequestHeader header(String group, MessageQueue queue, long offset) {
+        return new ResetOffsetRequestHeader(
+                queue.topic(), group, queue.queueId(), offset, LATEST, true);
+    }
+
+    private void check(MessageQueue queue, long offset) {
+        BrokerNode broker = master(queue);
+        if (withoutPreviews.containsKey(broker.brokerName())
+                || preview(broker, header(group, queue, offset)).isEmpty()) {
+            withoutPreviews
+                    .computeIfAbsent(
+                            broker.brokerName(),
+                            name -> new RocketMqReset(admin, broker, group, topic))
+                    .check(queue, offset);
+        }
+    }
+
+    private List<OffsetMove> move(MessageQueue queue, long offset) {
+        RocketMqReset other = withoutPreviews.get(queue.brokerName());
+        return other == null
+                ? admin.backlog().reset(master(queue).address(), header(group, queue, offset))
+                : List.of(other.apply(queue, offset));
+    }
+
+    /** Empty if the broker has no previews. */
+    private Optional<List<OffsetMove>> preview(BrokerNode broker, ResetOffsetRequestHeader header) {
         try {
-            return admin.backlog().previewReset(address, header);
+            return Optional.of(admin.backlog().previewReset(broker.address(), header));
         } catch (BrokerRefusedException e) {
             if (e.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-                throw new HttpError(
-                        501,
-                        "broker '"
-                                + address
-                                + "' can't preview a reset, so nothing was changed; 'mqadmin"
-                                + " resetOffsetByTime' resets without a preview");
+                return Optional.empty();
             }
             throw e;
         }
     }
 
-    private ResetOffsetRequestHeader header(MessageQueue queue, long offset) {
-        return new ResetOffsetRequestHeader(topic, group, queue.queueId(), offset, LATEST, true);
-    }
-
-    private String master(MessageQueue queue) {
-        return masters.computeIfAbsent(
-                queue.brokerName(), name -> admin.cluster().master(name).address());
+    private BrokerNode master(MessageQueue queue) {
+        Lineup one = masters.named(Set.of(queue.brokerName()));
+        if (one.brokers().isEmpty()) {
+            throw one.missing().isEmpty()
+                    ? new HttpError(
+                            404,
+                            "plan: topic '"
+                                    + topic
+                                    + "' is on no broker '"
+                                    + queue.brokerName()
+                                    + "'")
+                    : new HttpError(503, "nothing was done: " + one.missing().get(0));
+        }
+        return one.brokers().get(0);
     }
 
     private SortedMap<MessageQueue, Long> parse(String plan) {

@@ -7,6 +7,7 @@ import io.apogeemq.console.api.Required;
 import io.apogeemq.console.frame.Cached;
 import io.apogeemq.console.frame.Call;
 import io.apogeemq.console.frame.Site;
+import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.protocol.lag.OffsetMove;
 import java.util.List;
@@ -31,7 +32,10 @@ public final class ResetPages {
 
     /** A reset to carry out. */
     public record Order(
-            String group, @Required String topic, @Required @Doc("From the preview") String plan) {}
+            String group,
+            @Required String topic,
+            @Required @Doc("From the preview") String plan,
+            @Doc("Go on although a broker of the topic is left out") boolean partial) {}
 
     /** What a reset does in a queue. Counts are absent for a group that broadcasts. */
     public record Move(
@@ -48,9 +52,11 @@ public final class ResetPages {
             List<Move> queues,
             long skipped,
             long repeated,
-            @Doc("Post it to move the group to exactly these offsets") String plan) {
+            @Doc("Post it to move the group to exactly these offsets") String plan,
+            @Doc("Why brokers are left out") List<String> problems) {
 
-        private static Moves of(String topic, List<OffsetMove> moves) {
+        private static Moves of(String topic, Reset.Outcome outcome) {
+            List<OffsetMove> moves = outcome.moves();
             return new Moves(
                     topic,
                     moves.stream()
@@ -66,7 +72,8 @@ public final class ResetPages {
                             .toList(),
                     moves.stream().mapToLong(it -> it.skipped().orElse(0)).sum(),
                     moves.stream().mapToLong(it -> it.repeated().orElse(0)).sum(),
-                    Reset.plan(moves));
+                    Reset.plan(moves),
+                    outcome.problems());
         }
     }
 
@@ -74,10 +81,13 @@ public final class ResetPages {
     public record Form(List<String> topics, Optional<Moves> preview, String problem) {}
 
     private final AdminClient admin;
+    private final Roster roster;
     private final Cached<GroupDirectory> directory;
 
-    public ResetPages(Site site, AdminClient admin, Cached<GroupDirectory> directory) {
+    public ResetPages(
+            Site site, AdminClient admin, Roster roster, Cached<GroupDirectory> directory) {
         this.admin = admin;
+        this.roster = roster;
         this.directory = directory;
         site.view("/groups/{group}/reset", Query.class, Form.class, this::form)
                 .page("group/reset.jte");
@@ -111,11 +121,13 @@ public final class ResetPages {
                     case EARLIEST -> 0;
                     case LATEST -> Reset.LATEST;
                 };
-        return Moves.of(topic, new Reset(admin, query.group(), topic).preview(millis));
+        return Moves.of(topic, new Reset(admin, roster, query.group(), topic).preview(millis));
     }
 
     private Moves reset(Call call, Order order) {
         return Moves.of(
-                order.topic(), new Reset(admin, order.group(), order.topic()).apply(order.plan()));
+                order.topic(),
+                new Reset(admin, roster, order.group(), order.topic())
+                        .apply(order.plan(), order.partial()));
     }
 }

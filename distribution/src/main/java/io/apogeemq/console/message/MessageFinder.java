@@ -2,21 +2,23 @@ package io.apogeemq.console.message;
 
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
-import io.apogeemq.client.admin.KeyMatches;
 import io.apogeemq.client.admin.KeySearch;
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.admin.NotFoundException;
-import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.message.RecordFormatException;
 import io.apogeemq.common.topic.TopicName;
-import io.apogeemq.console.fanout.Answers;
+import io.apogeemq.console.roster.Answers;
+import io.apogeemq.console.roster.Lineup;
+import io.apogeemq.console.roster.Roster;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -36,32 +38,50 @@ public final class MessageFinder {
             Comparator.comparing(Position::of).reversed();
 
     private final AdminClient admin;
+    private final Roster roster;
     private final Supplier<Budget> budgets;
 
-    public MessageFinder(AdminClient admin) {
-        this(admin, Budget::ofSearch);
+    public MessageFinder(AdminClient admin, Roster roster) {
+        this(admin, roster, Budget::ofSearch);
     }
 
-    MessageFinder(AdminClient admin, Supplier<Budget> budgets) {
+    MessageFinder(AdminClient admin, Roster roster, Supplier<Budget> budgets) {
         this.admin = admin;
+        this.roster = roster;
         this.budgets = budgets;
     }
 
     /** Looks at every message in the range of the search. */
     public Found scan(Search search) {
-        return new TopicScan(admin.reader(search.topic()), search, budgets.get()).run();
+        Lineup brokers = roster.of(search.topic());
+        return new TopicScan(admin.reader(search.topic()), search, budgets.get()).run(brokers);
     }
 
     /** Looks only at the messages that the brokers' index has for a key. */
     public Found byKey(Search search, String key) {
-        admin.topics().route(search.topic()); // an unknown topic is no empty result
+        Lineup brokers = roster.of(search.topic());
         Budget budget = budgets.get();
         List<MessageRow> rows = new ArrayList<>();
-        Map<String, String> problems = new LinkedHashMap<>();
+        Set<String> problems = new LinkedHashSet<>();
         Optional<Position> last = search.before();
         long scanned = 0;
         for (long until = search.latestMillis(); until >= search.fromMillis(); ) {
-            List<LocatedMessage> page = indexPage(search, key, until, problems);
+            var scope =
+                    new KeySearch(
+                            search.topic(),
+                            Optional.empty(),
+                            INDEX_PAGE,
+                            search.fromMillis(),
+                            until);
+            Answers<List<LocatedMessage>> answers = brokers.ask(it -> indexed(it, scope, key));
+            problems.addAll(answers.problems());
+            brokers = brokers.without(answers.failures().keySet());
+            List<LocatedMessage> page =
+                    answers.values().stream()
+                            .flatMap(List::stream)
+                            .sorted(NEWEST_FIRST)
+                            .limit(INDEX_PAGE)
+                            .toList();
             if (page.isEmpty()) {
                 break;
             }
@@ -72,10 +92,7 @@ public final class MessageFinder {
                 }
                 if (rows.size() == search.maxMessages() || (scanned > 0 && budget.isSpent())) {
                     return new Found(
-                            rows,
-                            scanned,
-                            last.map(Position::text),
-                            List.copyOf(problems.values()));
+                            rows, scanned, last.map(Position::text), List.copyOf(problems));
                 }
                 budget.spend(located.message());
                 search.row(located).ifPresent(rows::add);
@@ -85,8 +102,7 @@ public final class MessageFinder {
             // The oldest millisecond may have more. RocketMQ's index knows only seconds.
             long oldest = page.get(page.size() - 1).message().storeTimestamp();
             if (oldest == until && page.size() == INDEX_PAGE) {
-                problems.put(
-                        "",
+                problems.add(
                         "more than "
                                 + INDEX_PAGE
                                 + " messages of one millisecond have this key, so some may be"
@@ -94,50 +110,62 @@ public final class MessageFinder {
             }
             until = oldest < until ? oldest : until - 1;
             if (budget.isSpent() && scanned > 0) {
-                return new Found(
-                        rows, scanned, last.map(Position::text), List.copyOf(problems.values()));
+                return new Found(rows, scanned, last.map(Position::text), List.copyOf(problems));
             }
         }
-        return new Found(rows, scanned, Optional.empty(), List.copyOf(problems.values()));
+        return new Found(rows, scanned, Optional.empty(), List.copyOf(problems));
     }
 
-    private List<LocatedMessage> indexPage(
-            Search search, String key, long untilMillis, Map<String, String> problems) {
-        var scope =
-                new KeySearch(
-                        search.topic(),
-                        Optional.empty(),
-                        INDEX_PAGE,
-                        search.fromMillis(),
-                        untilMillis);
+    /** The newest messages with a key on one broker. One that has no index fails. */
+    List<LocatedMessage> indexed(BrokerNode broker, KeySearch scope, String key) {
         try {
-            KeyMatches matches = admin.messages().byKey(scope, key);
-            problems.putAll(matches.unanswered());
-            return matches.messages().stream().sorted(NEWEST_FIRST).toList();
+            return admin.messages().byKeyOn(broker, scope, key);
         } catch (NotFoundException e) {
             if (e.getMessage().contains("messageIndexEnable")) {
-                problems.put("", e.getMessage());
+                throw e;
             }
-            return List.of();
-        } catch (MqException e) {
-            problems.put("", e.getMessage());
             return List.of();
         }
     }
 
     /** The copies of a message in the topic of the search. */
     public Found byId(Search search, String id) {
-        admin.topics().route(search.topic());
-        Copies copies = copies(id, List.of(search.topic()));
+        Copies copies = copies(roster.of(search.topic()), id, List.of(search.topic()), false);
         List<MessageRow> rows =
                 copies.messages().stream().flatMap(it -> search.row(it).stream()).toList();
         return new Found(rows, copies.messages().size(), Optional.empty(), copies.problems());
     }
 
-    /** The stored message that an offset id names; empty for any other id. */
+    /**
+     * The stored message that an offset id names; empty for any other id. A broker that fails
+     * counts only if no other has the message.
+     */
     public Optional<LocatedMessage> at(String id) {
-        return offsetId(id)
-                .flatMap(it -> admin.messages().atRegisteredBroker(Answers.onePerName(admin), it));
+        Answers<Optional<LocatedMessage>> answers = at(roster.all(), id);
+        Optional<LocatedMessage> found = first(answers);
+        if (found.isEmpty() && !answers.failures().isEmpty()) {
+            throw answers.failures().values().iterator().next();
+        }
+        return found;
+    }
+
+    private Answers<Optional<LocatedMessage>> at(Lineup brokers, String id) {
+        Optional<MessageId> place = offsetId(id);
+        if (place.isEmpty()) {
+            return new Answers<>(List.of(), Map.of(), brokers.missing());
+        }
+        Function<BrokerNode, Optional<LocatedMessage>> lookup =
+                broker -> admin.messages().atRegisteredBroker(List.of(broker), place.get());
+        String address = place.get().address().getHostAddress() + ":" + place.get().port();
+        var named = brokers.where(broker -> broker.address().equals(address)).ask(lookup);
+        // The message may be on a slave, or its broker may have another address by now.
+        return first(named).isPresent() || !named.failures().isEmpty()
+                ? named
+                : brokers.ask(lookup);
+    }
+
+    private static Optional<LocatedMessage> first(Answers<Optional<LocatedMessage>> answers) {
+        return answers.values().stream().flatMap(Optional::stream).findFirst();
     }
 
     /**
@@ -150,27 +178,23 @@ public final class MessageFinder {
 
     /** The copies of a message in these topics. */
     public Copies copies(String id, List<String> topics) {
-        return copies(id, topics, false);
+        return copies(roster.all(), id, topics, false);
     }
 
     /** The copies of a message in the first of these topics that has any. */
     Copies firstCopies(String id, List<String> topics) {
-        return copies(id, topics, true);
+        return copies(roster.all(), id, topics, true);
     }
 
-    private Copies copies(String id, List<String> topics, boolean firstOnly) {
+    private Copies copies(Lineup all, String id, List<String> topics, boolean firstOnly) {
         Budget budget = budgets.get();
-        List<BrokerNode> brokers = new ArrayList<>(Answers.onePerName(admin));
-        List<String> problems = new ArrayList<>();
-        Optional<LocatedMessage> named = Optional.empty();
-        try {
-            named = at(id);
-        } catch (MqException e) {
-            problems.add(e.getMessage());
-        }
+        Answers<Optional<LocatedMessage>> places = at(all, id);
+        Optional<LocatedMessage> named = first(places);
         if (named.isPresent() && topics.contains(named.get().message().topic())) {
-            return new Copies(List.of(named.get()), Optional.empty(), problems);
+            return new Copies(List.of(named.get()), Optional.empty(), List.of());
         }
+        Set<String> problems = new LinkedHashSet<>(places.problems());
+        Lineup brokers = all.without(places.failures().keySet());
         String uniqueKey = named.map(it -> it.message().msgId()).orElse(id);
         List<LocatedMessage> found = new ArrayList<>();
         Optional<String> next = Optional.empty();
@@ -179,19 +203,19 @@ public final class MessageFinder {
                 next = Optional.of(topics.get(i));
                 break;
             }
-            for (BrokerNode broker : List.copyOf(brokers)) {
-                try {
-                    var copies = admin.messages().byUniqueKeyOn(broker, topics.get(i), uniqueKey);
-                    copies.forEach(it -> budget.spend(it.message()));
-                    found.addAll(copies);
-                } catch (MqException e) {
-                    problems.add(e.getMessage());
-                    brokers.remove(broker);
-                }
+            String topic = topics.get(i);
+            Answers<List<LocatedMessage>> answers =
+                    brokers.ask(it -> admin.messages().byUniqueKeyOn(it, topic, uniqueKey));
+            for (List<LocatedMessage> copies : answers.values()) {
+                copies.forEach(it -> budget.spend(it.message()));
+                found.addAll(copies);
             }
+            problems.addAll(answers.problems());
+            // A refusal may be about this topic alone.
+            brokers = brokers.without(answers.silent());
         }
         found.sort(NEWEST_FIRST);
-        return new Copies(found, next, problems);
+        return new Copies(found, next, List.copyOf(problems));
     }
 
     /** All topics that can have a copy of a message, first those that applications send to. */

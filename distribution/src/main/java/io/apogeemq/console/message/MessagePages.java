@@ -2,6 +2,7 @@ package io.apogeemq.console.message;
 
 import io.apogeemq.admin.message.MessageTrace;
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.KeySearch;
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.admin.NotFoundException;
@@ -11,17 +12,20 @@ import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.console.api.Default;
 import io.apogeemq.console.api.Doc;
-import io.apogeemq.console.fanout.Answers;
 import io.apogeemq.console.frame.Call;
 import io.apogeemq.console.frame.Download;
 import io.apogeemq.console.frame.Site;
 import io.apogeemq.console.frame.Ui;
+import io.apogeemq.console.roster.Answers;
+import io.apogeemq.console.roster.Lineup;
+import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.http.Response;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** One message, found by any of its ids, and the download of its body. */
 public final class MessagePages {
@@ -41,11 +45,15 @@ public final class MessagePages {
             @Doc("Tell only the state in this group") String group,
             @Default(TopicName.TRACE) String traceTopic) {}
 
+    private record States(List<GroupState> shown, int more, List<String> problems) {}
+
     private final AdminClient admin;
+    private final Roster roster;
     private final MessageFinder finder;
 
-    public MessagePages(Site site, AdminClient admin, MessageFinder finder) {
+    public MessagePages(Site site, AdminClient admin, Roster roster, MessageFinder finder) {
         this.admin = admin;
+        this.roster = roster;
         this.finder = finder;
         site.view("/messages/{id}", Query.class, MessageView.class, this::show)
                 .page("message/show.jte")
@@ -61,12 +69,12 @@ public final class MessagePages {
     private MessageView show(Call call, Query query) {
         LocatedMessage located = find(call, query.address());
         MessageExt message = located.message();
-        List<String> problems = new ArrayList<>();
-        List<String> groups =
-                query.group().isEmpty()
-                        ? orNone(() -> groupsOf(message), problems)
-                        : List.of(query.group());
-        List<String> shown = groups.subList(0, Math.min(MAX_GROUPS, groups.size()));
+        Lineup brokers = roster.all();
+        Lineup home = brokers.named(Set.of(located.brokerName()));
+        Answers<States> states =
+                home.ask(broker -> states(broker, message, groupsOf(brokers, message, query)));
+        Answers<List<LocatedMessage>> traces = traces(message.msgId(), query.traceTopic());
+        Optional<States> known = states.values().stream().findAny();
         boolean withContent = call.policy().showsContent();
         return new MessageView(
                 MessageRow.of(located, withContent),
@@ -74,10 +82,20 @@ public final class MessagePages {
                         ? Optional.of(MessageView.Content.of(message, query.format()))
                         : Optional.empty(),
                 MessageView.Storage.of(message),
-                orNone(() -> states(located, shown), problems),
-                groups.size() - shown.size(),
-                orNone(() -> trace(message.msgId(), query.traceTopic()), problems),
-                problems);
+                known.map(States::shown).orElse(List.of()),
+                known.map(States::more).orElse(0),
+                known.filter(it -> it.problems().isEmpty()).isPresent(),
+                MessageTrace.of(
+                                message.msgId(),
+                                traces.values().stream().flatMap(List::stream).toList())
+                        .steps(),
+                Stream.of(
+                                states.problems(),
+                                known.map(States::problems).orElse(List.of()),
+                                traces.problems())
+                        .flatMap(List::stream)
+                        .distinct()
+                        .toList());
     }
 
     private Response download(Call call, Address address) {
@@ -110,43 +128,41 @@ public final class MessagePages {
                 : new HttpError(404, ui.t("message.notFound", id));
     }
 
-    private List<String> groupsOf(MessageExt message) {
-        return GroupName.ofRetryOrDeadLetterTopic(message.topic())
-                .map(List::of)
-                .orElseGet(
-                        () ->
-                                admin.topics().groups(message.topic()).stream()
+    /** A group may have its offsets on other brokers so far, so all are asked. */
+    private Answers<List<String>> groupsOf(Lineup brokers, MessageExt message, Query query) {
+        Optional<String> only =
+                query.group().isEmpty()
+                        ? GroupName.ofRetryOrDeadLetterTopic(message.topic())
+                        : Optional.of(query.group());
+        return only.isPresent()
+                ? new Answers<>(List.of(List.of(only.get())), Map.of(), List.of())
+                : brokers.ask(
+                        it ->
+                                admin.topics().groupsOn(it.address(), message.topic()).stream()
                                         .filter(group -> !GroupName.isSystem(group))
                                         .toList());
     }
 
-    private List<GroupState> states(LocatedMessage located, List<String> groups) {
-        return Answers.onePerName(admin).stream()
-                .filter(
-                        broker ->
-                                !groups.isEmpty()
-                                        && broker.brokerName().equals(located.brokerName()))
-                .map(broker -> new GroupStates(admin, broker, located.message()))
-                .flatMap(states -> groups.stream().map(states::in))
-                .toList();
+    private States states(BrokerNode broker, MessageExt message, Answers<List<String>> groups) {
+        List<String> all =
+                groups.values().stream().flatMap(List::stream).distinct().sorted().toList();
+        List<String> shown = all.subList(0, Math.min(MAX_GROUPS, all.size()));
+        return new States(
+                shown.isEmpty()
+                        ? List.of()
+                        : shown.stream().map(new GroupStates(admin, broker, message)::in).toList(),
+                all.size() - shown.size(),
+                groups.problems());
     }
 
-    private List<MessageTrace.Step> trace(String id, String topic) {
+    private Answers<List<LocatedMessage>> traces(String id, String topic) {
         var search = new KeySearch(topic, Optional.empty(), MAX_TRACE_MESSAGES, 0, Long.MAX_VALUE);
         try {
-            return MessageTrace.of(id, admin.messages().byKey(search, id).messages()).steps();
-        } catch (NotFoundException e) {
-            return List.of();
-        }
-    }
-
-    /** The message itself is worth showing without this part. */
-    private static <T> List<T> orNone(Supplier<List<T>> part, List<String> problems) {
-        try {
-            return part.get();
-        } catch (MqException e) {
-            problems.add(e.getMessage());
-            return List.of();
+            return roster.of(topic).ask(broker -> finder.indexed(broker, search, id));
+        } catch (NotFoundException | HttpError noSuchTopic) {
+            return new Answers<>(List.of(), Map.of(), List.of());
+        } catch (MqException e) { // the message is worth showing without its trace
+            return new Answers<>(List.of(), Map.of(), List.of(e.getMessage()));
         }
     }
 }

@@ -21,6 +21,7 @@ public record MessageView(
         Storage storage,
         List<GroupState> groups,
         @Doc("Groups that are left out; ask for one by name") int moreGroups,
+        @Doc("False if a broker did not tell its groups") boolean groupsKnown,
         @Doc("Empty unless its clients trace") List<MessageTrace.Step> trace,
         List<String> problems) {
 

@@ -1,13 +1,17 @@
 package io.apogeemq.console.message;
 
 import io.apogeemq.client.admin.TopicReader;
-import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.console.roster.Answers;
+import io.apogeemq.console.roster.Lineup;
 import io.apogeemq.remoting.protocol.topic.TopicOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The offsets of the readable queues of a topic, from the brokers that respond.
@@ -15,7 +19,7 @@ import java.util.TreeMap;
  * @param problems why queues are missing
  */
 record QueueRanges(SortedMap<MessageQueue, TopicOffset> byQueue, List<String> problems) {
-    static QueueRanges of(String topic, TopicReader reader) {
+    static QueueRanges of(Lineup brokers, String topic, TopicReader reader) {
         SortedMap<MessageQueue, TopicOffset> ranges = new TreeMap<>();
         List<String> problems = new ArrayList<>();
         if (reader.queues().isEmpty()) {
@@ -25,14 +29,16 @@ record QueueRanges(SortedMap<MessageQueue, TopicOffset> byQueue, List<String> pr
                             + "' has no readable queue; give it the permission 6 with 'mqadmin"
                             + " updateTopic'");
         }
-        for (String broker :
-                reader.queues().stream().map(MessageQueue::brokerName).distinct().toList()) {
-            try {
-                ranges.putAll(reader.ranges(broker));
-            } catch (MqException e) {
-                problems.add(e.getMessage());
-            }
-        }
+        Set<String> readable =
+                reader.queues().stream().map(MessageQueue::brokerName).collect(Collectors.toSet());
+        Answers<Map<MessageQueue, TopicOffset>> answers =
+                brokers.ask(
+                        it ->
+                                readable.contains(it.brokerName())
+                                        ? reader.ranges(it.brokerName())
+                                        : Map.of());
+        answers.values().forEach(ranges::putAll);
+        problems.addAll(answers.problems());
         return new QueueRanges(ranges, problems);
     }
 }

@@ -3,6 +3,7 @@ package io.apogeemq.console.message;
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.console.frame.Call;
+import io.apogeemq.http.HttpError;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -31,14 +32,24 @@ public record Search(
             String to,
             String before,
             int maxMessages) {
+        long fromMillis = from.isBlank() ? 0 : call.ui().parseTime(from);
+        long toMillis = to.isBlank() ? Long.MAX_VALUE : call.ui().parseTime(to);
+        requireOrder(call, fromMillis, toMillis);
         return new Search(
                 topic,
                 filter,
-                from.isBlank() ? 0 : call.ui().parseTime(from),
-                to.isBlank() ? Long.MAX_VALUE : call.ui().parseTime(to),
+                fromMillis,
+                toMillis,
                 before.isEmpty() ? Optional.empty() : Optional.of(Position.parse(before)),
                 maxMessages,
                 call.policy().showsContent());
+    }
+
+    /** Refuses a range of time that ends before it begins. */
+    public static void requireOrder(Call call, long fromMillis, long toMillis) {
+        if (fromMillis > toMillis) {
+            throw new HttpError(400, call.ui().t("message.fromAfterTo"));
+        }
     }
 
     /** With one more condition. */

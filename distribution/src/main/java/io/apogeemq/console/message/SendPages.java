@@ -6,6 +6,7 @@ import io.apogeemq.client.producer.SendOptions;
 import io.apogeemq.client.producer.SendReceipt;
 import io.apogeemq.client.producer.SendStatus;
 import io.apogeemq.common.message.Message;
+import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.api.Required;
 import io.apogeemq.console.frame.Call;
@@ -36,7 +37,22 @@ public final class SendPages {
             @Doc("Separated by blanks") String keys,
             @Doc("name=value; can be repeated") Map<String, String> property,
             @Doc("Deliver it later: +30s, 2026-11-22 08:00, ISO 8601 or milliseconds")
-                    String deliverAt) {}
+                    String deliverAt) {
+        public Envelope {
+            requireNoSeparator("tag", tag);
+            requireNoSeparator("keys", keys);
+            property.forEach((name, value) -> requireNoSeparator("property", name + value));
+        }
+
+        /** They end the names and values of a stored message's properties. */
+        private static void requireNoSeparator(String field, String text) {
+            if (text.indexOf(MessageProperties.NAME_END) >= 0
+                    || text.indexOf(MessageProperties.VALUE_END) >= 0) {
+                throw new IllegalArgumentException(
+                        "'" + field + "' must not hold the control characters 0x01 and 0x02");
+            }
+        }
+    }
 
     record Typed(Envelope envelope, @Required String body) {}
 

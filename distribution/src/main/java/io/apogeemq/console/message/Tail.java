@@ -6,6 +6,7 @@ import io.apogeemq.client.admin.TopicReader;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.console.roster.Roster;
 import io.apogeemq.remoting.protocol.topic.TopicOffset;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ final class Tail {
     }
 
     private final AdminClient admin;
+    private final Roster roster;
     private final String topic;
     private final Predicate<MessageExt> filter;
     private final int maxShown;
@@ -53,16 +55,18 @@ final class Tail {
     /** Begins at the present ends of the queues. */
     Tail(
             AdminClient admin,
+            Roster roster,
             String topic,
             Predicate<MessageExt> filter,
             int messagesPerSecond,
             boolean withContent) {
         this.admin = admin;
+        this.roster = roster;
         this.topic = topic;
         this.filter = filter;
         this.maxShown = (int) Math.max(1, messagesPerSecond * INTERVAL.toMillis() / 1000);
         this.withContent = withContent;
-        QueueRanges.of(topic, admin.reader(topic))
+        QueueRanges.of(roster.of(topic), topic, admin.reader(topic))
                 .byQueue()
                 .forEach((queue, range) -> nextOffsets.put(queue, range.maxOffset()));
     }
@@ -74,7 +78,7 @@ final class Tail {
         List<String> problems = new ArrayList<>();
         try {
             TopicReader reader = admin.reader(topic); // with the present masters and queues
-            QueueRanges ranges = QueueRanges.of(topic, reader);
+            QueueRanges ranges = QueueRanges.of(roster.of(topic), topic, reader);
             problems.addAll(ranges.problems());
             read(reader, ranges.byQueue());
         } catch (MqException e) {

@@ -9,6 +9,7 @@ import io.apogeemq.console.api.RecordJson;
 import io.apogeemq.console.frame.Call;
 import io.apogeemq.console.frame.Link;
 import io.apogeemq.console.frame.Site;
+import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.http.Response;
 import io.apogeemq.remoting.json.WireJson;
@@ -47,9 +48,11 @@ public final class TailPages {
     public record Checked(String mistake) {}
 
     private final AdminClient admin;
+    private final Roster roster;
 
-    public TailPages(Site site, AdminClient admin) {
+    public TailPages(Site site, AdminClient admin, Roster roster) {
         this.admin = admin;
+        this.roster = roster;
         site.view("/topics/{topic}/tail", Query.class, Checked.class, this::check)
                 .page("message/tail.jte");
         site.stream(
@@ -78,6 +81,7 @@ public final class TailPages {
         var tail =
                 new Tail(
                         admin,
+                        roster,
                         query.topic(),
                         filter(call, query),
                         query.rate(),

@@ -3,6 +3,7 @@ package io.apogeemq.console.message;
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.admin.TopicReader;
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.console.roster.Lineup;
 import io.apogeemq.remoting.protocol.topic.TopicOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,8 +34,8 @@ final class TopicScan {
         this.budget = budget;
     }
 
-    Found run() {
-        QueueRanges ranges = QueueRanges.of(search.topic(), reader);
+    Found run(Lineup brokers) {
+        QueueRanges ranges = QueueRanges.of(brokers, search.topic(), reader);
         var lanes = new PriorityQueue<>(Comparator.comparing(Lane::head).reversed());
         ranges.byQueue().forEach((queue, range) -> lanes.add(new Lane(queue, range)));
         lanes.removeIf(Lane::hasEnded);

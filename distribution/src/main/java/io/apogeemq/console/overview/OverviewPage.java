@@ -2,7 +2,6 @@ package io.apogeemq.console.overview;
 
 import io.apogeemq.admin.doctor.Doctor;
 import io.apogeemq.admin.finding.Diagnosis;
-import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.console.api.Default;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.api.NoInput;
@@ -80,15 +79,15 @@ public final class OverviewPage {
 
     public OverviewPage(
             Site site,
-            AdminClient admin,
+            Doctor doctor,
             Cached<BrokerDirectory> brokers,
             Cached<TopicDirectory> topics,
             Cached<GroupDirectory> groups) {
         this.brokers = brokers;
         this.topics = topics;
         this.groups = groups;
-        this.diagnosis = site.cached(DIAGNOSIS_AGE, new Doctor(admin)::examine);
-        this.sampler = new Sampler(history, brokers, groups, diagnosis::forget);
+        this.diagnosis = site.cached(DIAGNOSIS_AGE, doctor::examine);
+        this.sampler = new Sampler(history, brokers, groups, topics, diagnosis::forget);
         site.onClose(sampler::close);
         site.texts("overview");
         site.script("charts.js");

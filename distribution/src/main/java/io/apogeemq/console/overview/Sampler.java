@@ -30,6 +30,7 @@ final class Sampler {
     private final History history;
     private final Cached<BrokerDirectory> brokers;
     private final Cached<GroupDirectory> groups;
+    private final Cached<?> topics;
     private final Runnable onChange;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(
@@ -42,6 +43,7 @@ final class Sampler {
     private volatile boolean isWatched;
     private Optional<GroupDirectory> lastGroups = Optional.empty();
     private long lastGroupsNanos;
+    private long lastTopicsNanos = System.nanoTime() - UNWATCHED_INTERVAL.toNanos();
     private List<String> lastUp = List.of();
 
     /**
@@ -54,10 +56,12 @@ final class Sampler {
             History history,
             Cached<BrokerDirectory> brokers,
             Cached<GroupDirectory> groups,
+            Cached<?> topics,
             Runnable onChange) {
         this.history = history;
         this.brokers = brokers;
         this.groups = groups;
+        this.topics = topics;
         this.onChange = onChange;
         thread.scheduleWithFixedDelay(
                 this::trySample, 0, History.INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
@@ -87,6 +91,10 @@ final class Sampler {
     }
 
     private void sample() {
+        if (System.nanoTime() - lastTopicsNanos >= UNWATCHED_INTERVAL.toNanos()) {
+            topics.prepare(); // so that no visitor waits for a long list
+            lastTopicsNanos = System.nanoTime();
+        }
         boolean readsGroups =
                 isWatched
                         || lastGroups.filter(it -> it.groups().size() > MANY_GROUPS).isEmpty()

@@ -5,10 +5,11 @@ import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.api.NoInput;
 import io.apogeemq.console.api.Required;
-import io.apogeemq.console.fanout.Answers;
 import io.apogeemq.console.frame.Call;
 import io.apogeemq.console.frame.Link;
 import io.apogeemq.console.frame.Site;
+import io.apogeemq.console.roster.Answers;
+import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
@@ -56,9 +57,11 @@ public final class CopyJobPages {
     public record Name(@Required String brokerName, @Required String name) {}
 
     private final AdminClient admin;
+    private final Roster roster;
 
-    public CopyJobPages(Site site, AdminClient admin) {
+    public CopyJobPages(Site site, AdminClient admin, Roster roster) {
         this.admin = admin;
+        this.roster = roster;
         site.view("/copy-jobs", NoInput.class, Listing.class, this::list)
                 .page("pending/copyJobs.jte")
                 .api("List copy jobs, and the log that brokers keep for them");
@@ -72,9 +75,10 @@ public final class CopyJobPages {
 
     private Listing list(Call call, NoInput none) {
         Answers<Listing> answers =
-                Answers.of(
-                        admin.cluster().masters(),
-                        broker -> new Listing(jobs(broker), holds(broker), List.of()));
+                roster.all()
+                        .masters()
+                        .ask(broker -> new Listing(jobs(broker), holds(broker), List.of()))
+                        .requireAny();
         return new Listing(
                 answers.values().stream()
                         .flatMap(it -> it.jobs().stream())

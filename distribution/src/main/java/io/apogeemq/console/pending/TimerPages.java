@@ -4,10 +4,10 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.api.Required;
-import io.apogeemq.console.fanout.Answers;
 import io.apogeemq.console.frame.Call;
 import io.apogeemq.console.frame.Link;
 import io.apogeemq.console.frame.Site;
+import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.protocol.send.RecallHandle;
 import io.apogeemq.remoting.protocol.timer.WaitingTimer;
@@ -34,9 +34,11 @@ public final class TimerPages {
     public record Recall(@Required String recallHandle) {}
 
     private final AdminClient admin;
+    private final Roster roster;
 
-    public TimerPages(Site site, AdminClient admin) {
+    public TimerPages(Site site, AdminClient admin, Roster roster) {
         this.admin = admin;
+        this.roster = roster;
         site.view("/timers", Query.class, Listing.class, this::list)
                 .page("pending/timers.jte")
                 .api("List messages that wait for their delivery time");
@@ -46,7 +48,7 @@ public final class TimerPages {
     }
 
     private Listing list(Call call, Query query) {
-        var answers = Answers.of(query.part().masters(admin), broker -> on(broker, query));
+        var answers = query.part().masters(roster).ask(broker -> on(broker, query)).requireAny();
         return new Listing(answers.values(), answers.problems());
     }
 

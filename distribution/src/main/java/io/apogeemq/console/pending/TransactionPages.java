@@ -6,17 +6,18 @@ import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.api.Required;
-import io.apogeemq.console.fanout.Answers;
 import io.apogeemq.console.frame.Call;
 import io.apogeemq.console.frame.Link;
 import io.apogeemq.console.frame.Site;
 import io.apogeemq.console.message.Found;
 import io.apogeemq.console.message.MessageFinder;
 import io.apogeemq.console.message.Search;
+import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.protocol.transaction.OpenTransaction;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Transactions that no producer has ended: the open ones, and those that a broker gave up. */
@@ -37,10 +38,12 @@ public final class TransactionPages {
     public record Resume(@Required String offsetMsgId) {}
 
     private final AdminClient admin;
+    private final Roster roster;
     private final MessageFinder finder;
 
-    public TransactionPages(Site site, AdminClient admin, MessageFinder finder) {
+    public TransactionPages(Site site, AdminClient admin, Roster roster, MessageFinder finder) {
         this.admin = admin;
+        this.roster = roster;
         this.finder = finder;
         site.view("/transactions", Part.class, Listing.class, this::open)
                 .page("pending/transactions.jte")
@@ -54,7 +57,7 @@ public final class TransactionPages {
     }
 
     private Listing open(Call call, Part part) {
-        var answers = Answers.of(part.masters(admin), broker -> on(broker, part));
+        var answers = part.masters(roster).ask(broker -> on(broker, part)).requireAny();
         return new Listing(answers.values(), answers.problems());
     }
 
@@ -73,7 +76,7 @@ public final class TransactionPages {
     private Found givenUp(Call call, GivenUpQuery query) {
         String topic = TopicName.TRANSACTION_CHECK_EXHAUSTED;
         return admin.topics().findRoute(topic).isEmpty()
-                ? Found.NOTHING
+                ? new Found(List.of(), 0, Optional.empty(), roster.all().missing())
                 : finder.scan(
                         Search.of(
                                 call,

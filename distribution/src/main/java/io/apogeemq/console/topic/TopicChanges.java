@@ -11,6 +11,7 @@ import io.apogeemq.console.api.Default;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.api.Range;
 import io.apogeemq.console.api.Required;
+import io.apogeemq.console.frame.Cached;
 import io.apogeemq.console.frame.Call;
 import io.apogeemq.console.frame.Link;
 import io.apogeemq.console.frame.Site;
@@ -20,6 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
 
 /** Creates and deletes topics. */
 public final class TopicChanges {
@@ -52,9 +55,11 @@ public final class TopicChanges {
     public record Changed(String topic, List<String> brokers) {}
 
     private final AdminClient admin;
+    private final Cached<TopicDirectory> directory;
 
-    public TopicChanges(Site site, AdminClient admin) {
+    public TopicChanges(Site site, AdminClient admin, Cached<TopicDirectory> directory) {
         this.admin = admin;
+        this.directory = directory;
         site.action("/topics", Creation.class, Changed.class, this::create)
                 .form((wanted, done) -> Link.topic(done.topic()).done("topic.created"))
                 .api("Create a topic");
@@ -79,6 +84,18 @@ public final class TopicChanges {
         Targets targets = Targets.ofBrokers(masters(call, wanted.cluster()));
         targets.each(address -> admin.topics().update(address, config));
         targets.requireAll();
+        int brokers = targets.addresses().size();
+        var created =
+                new Topic(
+                        wanted.topic(),
+                        Topic.Kind.APPLICATION,
+                        wanted.messageType().map(Enum::name).orElse(""),
+                        brokers,
+                        brokers * queues,
+                        brokers * queues,
+                        OptionalLong.of(0),
+                        OptionalDouble.of(0));
+        directory.amend(all -> all.with(created));
         return new Changed(wanted.topic(), targets.addresses());
     }
 
@@ -117,6 +134,7 @@ public final class TopicChanges {
         for (String cluster : brokers.stream().map(BrokerData::cluster).distinct().toList()) {
             addresses.addAll(DeleteTopic.delete(admin, topic, cluster, () -> {}).addresses());
         }
+        directory.amend(all -> all.without(topic));
         return new Changed(topic, addresses);
     }
 }

@@ -1,17 +1,18 @@
 package io.apogeemq.console.topic;
 
-import io.apogeemq.admin.fanout.Fanout;
-import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.console.roster.Answers;
+import io.apogeemq.console.roster.Roster;
 import io.apogeemq.remoting.protocol.topic.TopicSummary;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * All topics of a cluster, read with a few requests to each broker.
@@ -28,40 +29,37 @@ public record TopicDirectory(List<Topic> topics, List<String> clusters, List<Str
     }
 
     /** Asks the master of each broker name, or else its first slave. */
-    public static TopicDirectory read(AdminClient admin) {
-        List<BrokerNode> brokers = admin.cluster().brokers();
-        Set<String> names = new HashSet<>();
-        List<String> addresses = new ArrayList<>();
-        for (BrokerNode broker : brokers) {
-            if (names.add(broker.brokerName())) {
-                addresses.add(broker.address());
-            }
-        }
+    public static TopicDirectory read(AdminClient admin, Roster roster) {
+        List<BrokerNode> brokers = roster.registered();
         Set<String> ownTopics = ownTopics(brokers);
+        Answers<List<TopicSummary>> answers =
+                roster.all().ask(it -> admin.cluster().contents(it.address()).topicSummaries());
         SortedMap<String, Topic> all = new TreeMap<>();
-        List<String> problems = new ArrayList<>();
-        for (Asked<List<TopicSummary>> asked :
-                new Fanout()
-                        .each(
-                                addresses,
-                                it ->
-                                        Asked.of(
-                                                it,
-                                                () ->
-                                                        admin.cluster()
-                                                                .contents(it)
-                                                                .topicSummaries()))) {
-            if (asked.answer().isEmpty()) {
-                problems.add(asked.server() + ": " + asked.problem());
-            }
-            for (TopicSummary row : asked.answer().orElse(List.of())) {
+        for (List<TopicSummary> rows : answers.values()) {
+            for (TopicSummary row : rows) {
                 all.merge(row.topic(), Topic.of(row, kind(row.topic(), ownTopics)), Topic::plus);
             }
         }
         return new TopicDirectory(
                 List.copyOf(all.values()),
                 brokers.stream().map(BrokerNode::cluster).distinct().toList(),
+                answers.problems());
+    }
+
+    /** With a topic that has just been created. */
+    TopicDirectory with(Topic created) {
+        return new TopicDirectory(
+                Stream.concat(without(created.name()).topics.stream(), Stream.of(created))
+                        .sorted(Comparator.comparing(Topic::name))
+                        .toList(),
+                clusters,
                 problems);
+    }
+
+    /** Without a topic that has just been deleted. */
+    TopicDirectory without(String name) {
+        return new TopicDirectory(
+                topics.stream().filter(it -> !it.name().equals(name)).toList(), clusters, problems);
     }
 
     /** The topics that brokers keep under their own names. */

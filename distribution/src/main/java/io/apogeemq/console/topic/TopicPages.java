@@ -12,6 +12,8 @@ import io.apogeemq.console.frame.Page;
 import io.apogeemq.console.frame.Paging;
 import io.apogeemq.console.frame.Site;
 import io.apogeemq.console.group.GroupDirectory;
+import io.apogeemq.console.roster.Answers;
+import io.apogeemq.console.roster.Roster;
 import io.apogeemq.remoting.protocol.lag.GroupSummary;
 import io.apogeemq.remoting.protocol.lag.Lag;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
@@ -124,10 +126,12 @@ public final class TopicPages {
     private record Part(Map<MessageQueue, TopicOffset> queues, double inTps) {}
 
     private final AdminClient admin;
+    private final Roster roster;
     private final Cached<GroupDirectory> groups;
 
-    public TopicPages(Site site, AdminClient admin, Cached<GroupDirectory> groups) {
+    public TopicPages(Site site, AdminClient admin, Roster roster, Cached<GroupDirectory> groups) {
         this.admin = admin;
+        this.roster = roster;
         this.groups = groups;
         String one = "/topics/{topic}";
         site.view(one, Query.class, Queues.class, (call, in) -> queues(in))
@@ -148,15 +152,15 @@ public final class TopicPages {
     }
 
     private Queues queues(Query query) {
-        var brokers = TopicBrokers.ask(admin, query.topic(), it -> part(it, query.topic()));
+        var brokers = roster.of(query.topic()).ask(it -> part(it.address(), query.topic()));
         List<Queue> all =
-                brokers.answers().stream()
+                brokers.values().stream()
                         .flatMap(part -> part.queues().entrySet().stream())
                         .map(row -> queue(row.getKey(), row.getValue()))
                         .toList();
         return new Queues(
                 all.stream().mapToLong(Queue::messages).sum(),
-                brokers.answers().stream().mapToDouble(Part::inTps).sum(),
+                brokers.values().stream().mapToDouble(Part::inTps).sum(),
                 all.stream().mapToLong(Queue::lastWriteMillis).max().orElse(0),
                 all.stream().mapToLong(Queue::messages).max().orElse(0),
                 query.paging().of(all, QUEUE_COLUMNS, "queue"),
@@ -184,9 +188,9 @@ public final class TopicPages {
 
     private Consumers consumers(Query query) {
         String topic = query.topic();
-        var brokers = TopicBrokers.ask(admin, topic, it -> admin.backlog().onBroker(it, "", topic));
+        var brokers = roster.of(topic).ask(it -> admin.backlog().onBroker(it.address(), "", topic));
         SortedMap<String, List<TopicLag>> lags =
-                brokers.answers().stream()
+                brokers.values().stream()
                         .flatMap(List::stream)
                         .collect(
                                 Collectors.groupingBy(
@@ -215,9 +219,9 @@ public final class TopicPages {
     }
 
     private Producers producers(Query query) {
-        var brokers = TopicBrokers.ask(admin, query.topic(), admin.cluster()::producers);
+        var brokers = roster.of(query.topic()).ask(it -> admin.cluster().producers(it.address()));
         Map<List<String>, Producer> byGroupAndId = new HashMap<>();
-        for (var table : brokers.answers()) {
+        for (var table : brokers.values()) {
             for (var group : table.entrySet()) {
                 if (group.getKey().equals("CLIENT_INNER_PRODUCER")) {
                     continue; // a part of every client of RocketMQ, also of consumers
@@ -240,26 +244,16 @@ public final class TopicPages {
     }
 
     private Settings settings(String topic) {
-        Map<String, String> names = new HashMap<>();
-        for (BrokerData broker : admin.topics().route(topic).brokerDatas()) {
-            broker.brokerAddrs().values().forEach(it -> names.put(it, broker.brokerName()));
-        }
-        var brokers =
-                TopicBrokers.ask(
-                        admin,
-                        topic,
-                        address ->
-                                admin.cluster()
-                                        .contents(address)
-                                        .topic(topic)
-                                        .map(
-                                                it ->
-                                                        setting(
-                                                                names.getOrDefault(
-                                                                        address, address),
-                                                                it)));
+        Answers<Optional<Setting>> brokers =
+                roster.of(topic)
+                        .ask(
+                                broker ->
+                                        admin.cluster()
+                                                .contents(broker.address())
+                                                .topic(topic)
+                                                .map(it -> setting(broker.brokerName(), it)));
         return new Settings(
-                brokers.answers().stream()
+                brokers.values().stream()
                         .flatMap(Optional::stream)
                         .sorted(Comparator.comparing(Setting::brokerName))
                         .toList(),

@@ -56,6 +56,19 @@ class CachedTest {
     }
 
     @Test
+    void aChangeShowsAtOnceAndNobodyWaitsForTheNextReading() {
+        var cached = new Cached<>(Duration.ofHours(1), reads::incrementAndGet, byHand);
+        cached.prepare();
+        readings.remove().run();
+
+        cached.amend(value -> value + 100);
+
+        assertEquals(101, cached.get());
+        readings.remove().run();
+        assertEquals(2, cached.get());
+    }
+
+    @Test
     void aFailureIsKeptLikeAValue() {
         var cached = new Cached<>(Duration.ofHours(1), () -> 1 / reads.getAndIncrement(), byHand);
         cached.prepare();

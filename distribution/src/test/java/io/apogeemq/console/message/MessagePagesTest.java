@@ -119,7 +119,9 @@ class MessagePagesTest {
     void goesOnWhereASpentBudgetHasEndedASearch() {
         var finder =
                 new MessageFinder(
-                        cluster.admin(), () -> new Budget(30, Long.MAX_VALUE, Deadline.LONG));
+                        cluster.admin(),
+                        cluster.roster(),
+                        () -> new Budget(30, Long.MAX_VALUE, Deadline.LONG));
         Predicate<MessageExt> filter = MessageFilter.of("", "", "amount < 2");
         List<String> found = new ArrayList<>();
         int pages = 0;
@@ -286,7 +288,7 @@ class MessagePagesTest {
     @Test
     void tailsQueuesThatAreAddedLater() {
         cluster.createTopic("growing", 1);
-        var tail = new Tail(cluster.admin(), "growing", it -> true, 200, true);
+        var tail = new Tail(cluster.admin(), cluster.roster(), "growing", it -> true, 200, true);
         cluster.createTopic("growing", 2);
         var added = new MessageQueue("growing", "broker-a", 1);
         Deadline.await(
@@ -322,7 +324,7 @@ class MessagePagesTest {
     void tailsATopicThatIsDeletedAndCreatedAgain() {
         cluster.createTopic("fleeting", 1);
         traffic.send("fleeting", "old");
-        var tail = new Tail(cluster.admin(), "fleeting", it -> true, 200, true);
+        var tail = new Tail(cluster.admin(), cluster.roster(), "fleeting", it -> true, 200, true);
 
         cluster.admin()
                 .cluster()

@@ -16,6 +16,7 @@ import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -61,14 +62,40 @@ class PendingPagesTest {
                 () -> http.text("/api/v1/timers"));
         assertTrue(http.text("/timers").contains(id));
         assertTrue(http.text("/messages/" + id).contains("/topics/later"));
-        String handle = column(onBroker("/api/v1/timers"), "timers", "recallHandle").get(0);
+        String handle =
+                column(onBroker("/api/v1/timers?topic=later"), "timers", "recallHandle").get(0);
 
         assertEquals(400, http.post("/api/v1/timers/recall", "recallHandle=x").statusCode());
         http.json("/api/v1/timers/recall", "{\"recallHandle\":\"" + handle + "\"}");
 
         Deadline.await(
-                () -> rows(onBroker("/api/v1/timers"), "timers").isEmpty(),
+                () -> rows(onBroker("/api/v1/timers?topic=later"), "timers").isEmpty(),
                 () -> http.text("/api/v1/timers"));
+    }
+
+    @Test
+    void listsTimersPageByPageInTheOrderOfTheirTimes() {
+        cluster.createTopic("paged", 1);
+        List<String> ids = new ArrayList<>();
+        for (String delay : List.of("5h", "4h", "3h")) {
+            ids.add(
+                    0,
+                    http.json("/api/v1/topics/paged/messages?deliverAt=+" + delay, "x")
+                            .requireString("msgId"));
+        }
+        String list = "/api/v1/timers?topic=paged&broker=broker-a";
+        Deadline.await(
+                () -> column(onBroker(list), "timers", "msgId").equals(ids), () -> http.text(list));
+
+        JsonObject first = onBroker(list + "&limit=2");
+        JsonObject second = onBroker(list + "&limit=2&from=" + first.requireLong("next"));
+
+        assertEquals(ids.subList(0, 2), column(first, "timers", "msgId"));
+        assertEquals(ids.subList(2, 3), column(second, "timers", "msgId"));
+        assertTrue(
+                http.text("/timers?topic=paged&limit=2")
+                        .contains("from=" + first.requireLong("next")));
+        assertEquals(404, http.get("/api/v1/timers?broker=nowhere").statusCode());
     }
 
     @Test

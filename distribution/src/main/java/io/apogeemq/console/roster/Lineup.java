@@ -1,0 +1,139 @@
+package io.apogeemq.console.roster;
+
+import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.http.HttpError;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The brokers to ask, one for each name, and the names that can't be asked. Immutable. */
+public final class Lineup {
+    private final Fanout fanout;
+    private final List<BrokerNode> members;
+    private final SortedMap<String, String> absent;
+    private final Set<String> frozen;
+
+    /**
+     * Takes the collections over.
+     *
+     * @param absent why broker names have no member
+     * @param frozen addresses that let requests time out
+     */
+    Lineup(
+            Fanout fanout,
+            List<BrokerNode> members,
+            SortedMap<String, String> absent,
+            Set<String> frozen) {
+        this.fanout = fanout;
+        this.members = members;
+        this.absent = absent;
+        this.frozen = frozen;
+    }
+
+    /** Those that will be asked. */
+    public List<BrokerNode> brokers() {
+        return members.stream().filter(it -> !frozen.contains(it.address())).toList();
+    }
+
+    /** Why the others will not. */
+    public List<String> missing() {
+        return Stream.concat(
+                        absent.values().stream(),
+                        members.stream()
+                                .filter(it -> frozen.contains(it.address()))
+                                .map(
+                                        it ->
+                                                "broker '"
+                                                        + it.brokerName()
+                                                        + "' at "
+                                                        + it.address()
+                                                        + " does not answer"))
+                .toList();
+    }
+
+    /** For what only a master does: a name that has none is missing. */
+    public Lineup masters() {
+        SortedMap<String, String> more = new TreeMap<>(absent);
+        members.stream()
+                .filter(it -> !it.isMaster())
+                .forEach(
+                        it ->
+                                more.put(
+                                        it.brokerName(),
+                                        "broker '" + it.brokerName() + "' has no master"));
+        return new Lineup(
+                fanout, members.stream().filter(BrokerNode::isMaster).toList(), more, frozen);
+    }
+
+    /** For a question that concerns these broker names alone. */
+    public Lineup named(Set<String> names) {
+        SortedMap<String, String> fewer = new TreeMap<>(absent);
+        fewer.keySet().retainAll(names);
+        return new Lineup(
+                fanout,
+                members.stream().filter(it -> names.contains(it.brokerName())).toList(),
+                fewer,
+                frozen);
+    }
+
+    /** For further questions, after these broker names have failed and been reported. */
+    public Lineup without(Set<String> names) {
+        return where(broker -> !names.contains(broker.brokerName()));
+    }
+
+    /**
+     * For what must not be done in part unless its user says so.
+     *
+     * @throws HttpError 503 if a broker is missing
+     */
+    public Lineup wholeUnless(boolean isPartAccepted) {
+        if (!isPartAccepted && !missing().isEmpty()) {
+            throw new HttpError(
+                    503,
+                    "nothing was done: "
+                            + String.join("; ", missing())
+                            + "; wait for it, or go on without it by partial=true");
+        }
+        return this;
+    }
+
+    /** Asks all at once. */
+    public <T> Answers<T> ask(Function<BrokerNode, T> question) {
+        List<T> values = new ArrayList<>();
+        Map<String, MqException> failures = new LinkedHashMap<>();
+        for (Reply<T> reply : fanout.each(brokers(), broker -> Reply.of(broker, question))) {
+            reply.value().ifPresent(values::add);
+            reply.failure().ifPresent(it -> failures.put(reply.broker().brokerName(), it));
+        }
+        return new Answers<>(values, failures, missing());
+    }
+
+    /** Asks only some, and misses the same. */
+    public Lineup where(Predicate<BrokerNode> isWanted) {
+        return new Lineup(fanout, members.stream().filter(isWanted).toList(), absent, frozen);
+    }
+
+    List<String> left() {
+        return List.copyOf(absent.values());
+    }
+
+    private record Reply<T>(BrokerNode broker, Optional<T> value, Optional<MqException> failure) {
+        static <T> Reply<T> of(BrokerNode broker, Function<BrokerNode, T> question) {
+            try {
+                return new Reply<>(broker, Optional.of(question.apply(broker)), Optional.empty());
+            } catch (MqException e) {
+                return new Reply<>(broker, Optional.empty(), Optional.of(e));
+            }
+        }
+    }
+}
