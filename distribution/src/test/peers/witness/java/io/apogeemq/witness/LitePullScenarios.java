@@ -35,12 +35,9 @@ final class LitePullScenarios {
         Expect.soon(
                 () -> maxOffset(producer, queue) == end,
                 () -> "end: " + maxOffset(producer, queue));
-        consumer.seek(queue, end - 3);
-        Expect.equal(range(end - 3, end), poll(consumer, 3), "offsets after seeking forward");
-        consumer.seekToBegin(queue);
-        Expect.equal(range(0, end), poll(consumer, (int) end), "offsets after seeking back");
-        consumer.seek(queue, 4);
-        Expect.equal(range(4, end), poll(consumer, (int) end - 4), "offsets after seeking again");
+        seekAndPoll(consumer, () -> consumer.seek(queue, end - 3), end - 3, end);
+        seekAndPoll(consumer, () -> consumer.seekToBegin(queue), 0, end);
+        seekAndPoll(consumer, () -> consumer.seek(queue, 4), 4, end);
         commit(consumer, queue, 7);
         awaitCommitted(consumer, Map.of(queue, 7L));
         return "messages=" + MESSAGES;
@@ -141,8 +138,7 @@ final class LitePullScenarios {
         Expect.equal(range(0, end), poll(consumer, (int) end), "offsets from the beginning");
         if (goesBack) {
             commit(consumer, queue, end);
-            consumer.seek(queue, 2);
-            Expect.equal(range(2, end), poll(consumer, (int) end - 2), "offsets after seeking");
+            seekAndPoll(consumer, () -> consumer.seek(queue, 2), 2, end);
         }
         commit(consumer, queue, 7);
         awaitCommitted(consumer, Map.of(queue, 7L));
@@ -166,6 +162,26 @@ final class LitePullScenarios {
                 },
                 () -> "of " + keys.size() + " keys only these came: " + inbox.keys());
         inbox.awaitExactly(keys);
+    }
+
+    private interface Seek {
+        void run() throws MQClientException;
+    }
+
+    /** Apache's client may deliver a pull that was under way during the seek, so this tries again. */
+    private static void seekAndPoll(
+            DefaultLitePullConsumer consumer, Seek seek, long from, long end) {
+        Expect.success(
+                () -> {
+                    seek.run();
+                    List<Long> offsets = new ArrayList<>();
+                    for (int polls = 0; polls < 25 && !offsets.contains(end - 1); polls++) {
+                        consumer.poll(200).forEach(it -> offsets.add(it.getQueueOffset()));
+                    }
+                    Expect.equal(range(from, end), offsets, "offsets after seeking to " + from);
+                    Expect.equal(List.of(), consumer.poll(200), "more messages");
+                    return offsets;
+                });
     }
 
     private static List<Long> poll(DefaultLitePullConsumer consumer, int count) {
