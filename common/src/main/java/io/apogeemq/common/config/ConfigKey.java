@@ -31,6 +31,7 @@ public final class ConfigKey {
     private final String meaning;
     private final boolean isReloadable;
     private final boolean isSecret;
+    private final boolean isLenient;
 
     private ConfigKey(Builder from) {
         this.name = from.name;
@@ -46,6 +47,7 @@ public final class ConfigKey {
         this.meaning = from.meaning;
         this.isReloadable = from.isReloadable;
         this.isSecret = from.isSecret;
+        this.isLenient = from.isLenient;
         if (hasEffect && !(defaultText.isEmpty() && mayBeEmpty())) {
             problemWith(defaultText)
                     .ifPresent(
@@ -150,6 +152,10 @@ public final class ConfigKey {
 
     public boolean isSecret() {
         return isSecret;
+    }
+
+    boolean isLenient() {
+        return isLenient;
     }
 
     public boolean hasEffect() {
@@ -296,6 +302,7 @@ public final class ConfigKey {
         private String meaning = "";
         private boolean isReloadable;
         private boolean isSecret;
+        private boolean isLenient;
 
         private Builder(String name, ConfigType type) {
             this.name = requireNonNull(name, "name");
@@ -338,6 +345,12 @@ public final class ConfigKey {
         /** A change takes effect without a restart. */
         public Builder reloadable() {
             isReloadable = true;
+            return this;
+        }
+
+        /** A wrong value does not stop a start: for harmless keys that a release has ignored. */
+        public Builder lenient() {
+            isLenient = true;
             return this;
         }
 

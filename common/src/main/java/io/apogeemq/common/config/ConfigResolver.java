@@ -147,7 +147,7 @@ public final class ConfigResolver {
                 break; // not a config file, and each problem costs a search
             }
             if (!given.isProse && schema.key(given.key).isPresent()) {
-                accept(given, settings, notices);
+                accept(given, isStrict, settings, notices);
                 continue;
             }
             Optional<String> danger = danger(given, all);
@@ -182,7 +182,7 @@ public final class ConfigResolver {
                             false,
                             false);
             if (schema.key(given.key).isPresent()) {
-                accept(given, changed, notices);
+                accept(given, true, changed, notices);
             } else if (problems.size() < MAX_PROBLEMS) {
                 problems.add(problem(given, unknownText(given)));
             }
@@ -200,7 +200,7 @@ public final class ConfigResolver {
                 .map(Given::value);
     }
 
-    private void accept(Given given, Map<String, ConfigSetting> settings, ConfigNotices notices) {
+    private void accept(Given given, boolean isStrict, Map<String, ConfigSetting> settings, ConfigNotices notices) {
         ConfigKey key = schema.key(given.key).orElseThrow();
         if (!key.name().equals(given.key)) {
             notices.renamed(given.key, key);
@@ -210,11 +210,15 @@ public final class ConfigResolver {
         } else {
             String value = key.evaluated(value(key, given, notices));
             Optional<String> wrong = key.problemWith(value);
-            if (wrong.isPresent()) {
-                String shown = key.isSecret() ? "has a wrong value; " : "is '" + value + "'; ";
-                problems.add(problem(given, shown + wrong.get()));
-            } else {
+            if (wrong.isEmpty()) {
                 settings.put(key.name(), new ConfigSetting(key, value, given.source));
+                return;
+            }
+            String shown = key.isSecret() ? "has a wrong value; " : "is '" + value + "'; ";
+            if (key.isLenient() && !isStrict) {
+                notices.doubt(() -> problem(given, shown + wrong.get() + "; it is ignored"));
+            } else {
+                problems.add(problem(given, shown + wrong.get()));
             }
         }
     }

@@ -18,6 +18,7 @@ public final class ExporterKeys {
     public static final ConfigKey TYPE =
             ConfigKey.string("metricsExporterType")
                     .defaultsTo("PROM")
+                    .lenient()
                     .checkedBy(ExporterKeys::problemWithExporter)
                     .means(
                             "PROM: serves /metrics, /healthz and /readyz; DISABLE: no HTTP port."
@@ -36,6 +37,7 @@ public final class ExporterKeys {
         return ConfigKey.integer("metricsPromExporterPort")
                 .defaultsTo(defaultPort)
                 .range(0, 65_535)
+                .lenient()
                 .means("HTTP port of /metrics, /healthz and /readyz; 0: any free port.");
     }
 
