@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.server;
 
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.common.concurrent.Histogram;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
@@ -16,6 +17,9 @@ import java.util.stream.LongStream;
 public final class RequestTimes {
     /** In place of all unsupported request codes, which a peer can make up. */
     public static final int UNSUPPORTED = -1;
+
+    /** The broker relays the response codes of clients; beyond this, new ones count as errors. */
+    private static final int MAX_KINDS = 1_000;
 
     /** From 0.1 ms to 10 s, with every bound that RocketMQ's metrics and status have. */
     private static final long[] BOUNDS =
@@ -53,6 +57,10 @@ public final class RequestTimes {
 
     void record(long kind, long nanos, int requests) {
         Histogram times = byKind.get(kind);
+        if (times == null && byKind.size() >= MAX_KINDS) {
+            kind = kind((int) (kind >> 32), ResponseCode.SYSTEM_ERROR, Result.SUCCESS, false);
+            times = byKind.get(kind);
+        }
         (times == null ? add(kind) : times).record(nanos, requests);
     }
 
