@@ -166,6 +166,14 @@ class BodyRoundTripTest {
     }
 
     @Test
+    void aSettingStaysOneSettingWhateverItsText() {
+        Map<String, String> odd =
+                Map.of("a", "1\nlistenPort=7", "b", "C:\\new\\", "c", " x\ry", "d=e f", "", "#g", "2");
+
+        assertEquals(odd, PropertiesText.read(PropertiesText.write(odd)));
+    }
+
+    @Test
     void readsAndWritesSettingsInTheOrderOfTheirKeys() {
         byte[] text = "a=1\nb=x=y\n".getBytes(StandardCharsets.UTF_8);
 

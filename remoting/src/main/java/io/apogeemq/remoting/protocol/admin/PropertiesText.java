@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.protocol.admin;
 
+import java.util.regex.Pattern;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import java.io.IOException;
@@ -15,10 +16,12 @@ import java.util.TreeMap;
  * Settings as {@code key=value} lines, sorted: body of GET_BROKER_CONFIG (26), UPDATE_BROKER_CONFIG
  * (25), GET_NAMESRV_CONFIG (319) and UPDATE_NAMESRV_CONFIG (318).
  *
- * <p>Source: wire spec, requests-admin, "GET_BROKER_CONFIG". Like RocketMQ, values are written
- * without escapes but read by the rules of Java properties.
+ * <p>Source: wire spec, requests-admin, "GET_BROKER_CONFIG". They are read by the rules of Java
+ * properties. RocketMQ writes no escapes, so we write only those without which the text would change.
  */
 public final class PropertiesText {
+    private static final Pattern SPECIAL_IN_KEY = Pattern.compile("[\\\\ \t\f=:#!]");
+    private static final Pattern SPECIAL_IN_VALUE = Pattern.compile("\\\\|^[ \t\f]");
 
     private PropertiesText() {}
 
@@ -26,8 +29,12 @@ public final class PropertiesText {
     public static byte[] write(Map<String, String> settings) {
         StringBuilder text = new StringBuilder();
         new TreeMap<>(settings)
-                .forEach((key, value) -> text.append(key).append('=').append(value).append('\n'));
+                .forEach((key, value) -> text.append(escape(key, SPECIAL_IN_KEY)).append('=').append(escape(value, SPECIAL_IN_VALUE)).append('\n'));
         return text.toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static String escape(String text, Pattern special) {
+        return special.matcher(text).replaceAll("\\\\$0").replace("\n", "\\n").replace("\r", "\\r");
     }
 
     public static SortedMap<String, String> read(byte[] body) {
