@@ -1,5 +1,8 @@
 package io.apogeemq.admin;
 
+import java.util.Optional;
+import io.apogeemq.remoting.protocol.growth.GrowthStep;
+import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -102,6 +105,27 @@ class MetadataCommandsTest {
         assertTrue(run.out().contains("perm: 6 -> 4"), run.out());
         assertEquals(List.of(4, 4), readQueues("live"));
         assertEquals(List.of(1), readQueues("single"));
+    }
+
+    @Test
+    void aTopicThatIsBeingMovedIsNeitherExportedNorImported(@TempDir Path folder) {
+        String broker = source.address("broker-a");
+        source.done("updateTopic -t moving -r 2 -w 2 -b " + broker);
+        String export = "exportMetadata -c DefaultCluster -f " + folder;
+        String apply = "importMetadata -c DefaultCluster -f " + folder.resolve("metadata.json");
+        source.done(export);
+        var plan = GrowthPlan.of("topicMove", "moving", 1, List.of("broker-a")).withStep(1);
+
+        try (AdminClient admin = AdminClient.connect(source.nameServer())) {
+            admin.growth().record(broker, new GrowthStep(plan, Optional.empty(), false));
+            try {
+                source.assertFails(1, "topicMove -t moving --status", export);
+                source.assertFails(1, "topicMove -t moving --status", apply);
+            } finally {
+                admin.growth().record(broker, new GrowthStep(plan, Optional.empty(), true));
+            }
+        }
+        source.done(export);
     }
 
     @Test

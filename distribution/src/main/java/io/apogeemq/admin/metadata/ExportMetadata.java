@@ -59,7 +59,7 @@ public final class ExportMetadata {
         SortedMap<String, TopicConfig> topics = new TreeMap<>();
         SortedMap<String, SubscriptionGroupConfig> groups = new TreeMap<>();
         for (String address : brokers(call)) {
-            Metadata here = Metadata.of(call.admin().cluster().contents(address));
+            Metadata here = Metadata.of(call.admin(), address);
             here.topics()
                     .forEach(
                             (name, topic) ->

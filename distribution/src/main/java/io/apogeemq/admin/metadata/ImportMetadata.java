@@ -57,7 +57,7 @@ public final class ImportMetadata {
         Targets targets = Targets.of(call);
         Map<String, Metadata> present = new LinkedHashMap<>();
         for (String address : targets.addresses()) {
-            present.put(address, Metadata.of(call.admin().cluster().contents(address)));
+            present.put(address, Metadata.of(call.admin(), address));
         }
         var plan = new ImportPlan(wanted, present);
         plan.notes().forEach(call::warn);

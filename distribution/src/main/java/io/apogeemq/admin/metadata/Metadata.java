@@ -1,5 +1,11 @@
 package io.apogeemq.admin.metadata;
 
+import java.util.List;
+import io.apogeemq.remoting.protocol.growth.GrowthPlan;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -23,13 +29,36 @@ record Metadata(
     }
 
     /** What users have on a broker, with retry and dead-letter topics. */
-    static Metadata of(BrokerContents broker) {
+    static Metadata of(AdminClient admin, String address) {
+        requireNoPlan(admin, address);
+        BrokerContents broker = admin.cluster().contents(address);
         Set<String> reserved = broker.systemTopics();
         SortedMap<String, TopicConfig> topics = new TreeMap<>(broker.topics());
         topics.keySet().removeIf(name -> reserved.contains(name) || TopicName.isSystem(name));
         SortedMap<String, SubscriptionGroupConfig> groups = new TreeMap<>(broker.groups());
         groups.keySet().removeIf(GroupName::isSystem);
         return new Metadata(topics, groups);
+    }
+
+    /** A plan closes a topic for a while, and has its queues on two brokers. */
+    private static void requireNoPlan(AdminClient admin, String address) {
+        List<GrowthPlan> plans;
+        try {
+            plans = admin.growth().plans(address);
+        } catch (BrokerRefusedException e) {
+            if (e.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+                return; // RocketMQ's broker
+            }
+            throw e;
+        }
+        for (GrowthPlan plan : plans) {
+            if (!plan.topic().equals(GrowthPlan.WHOLE_BROKER)) {
+                throw new CommandFailed(
+                        ("topic '%s' has temporary settings while %s is under way; try again when"
+                                        + " that is done, see 'mqadmin %2$s -t %1$s --status'")
+                                .formatted(plan.topic(), plan.command()));
+            }
+        }
     }
 
     /** Attributes as brokers take them: a name without a sign is one to set. */
