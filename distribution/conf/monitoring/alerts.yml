@@ -89,11 +89,25 @@ groups:
             uses.
 
       - alert: ApogeeDeadLettersGrow
-        expr: sum by (cluster, consumer_group) (increase(rocketmq_send_to_dlq_messages_total[10m])) > 0
+        # A group's series begins with its first dead letter, which is no increase to Prometheus.
+        expr: >-
+          sum by (cluster, consumer_group) (
+          increase(rocketmq_send_to_dlq_messages_total[10m]) > 0
+          or (rocketmq_send_to_dlq_messages_total unless last_over_time(rocketmq_send_to_dlq_messages_total[1h] offset 10m))
+          and on (job, instance) up offset 10m
+          ) > 0
         labels: {severity: warning}
         annotations:
           summary: Group {{ $labels.consumer_group }} has produced dead letters in the last 10 minutes
           description: Look at them in the console or with mqadmin dlqList; redrive them when the cause is fixed.
+
+      - alert: ApogeeSendsRefused
+        expr: sum by (cluster, node_id, instance, reason) (rate(apogee_refused_total[2m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Broker {{ $labels.node_id }} at {{ $labels.instance }} keeps refusing sends with {{ $labels.reason }}
+          description: The producers' errors say why. system_busy means overload or a quota.
 
       - alert: ApogeeTransactionStaysOpen
         expr: apogee_half_message_age_seconds > 180

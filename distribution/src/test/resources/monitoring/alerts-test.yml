@@ -103,10 +103,26 @@ tests:
     input_series:
       - {series: 'rocketmq_send_to_dlq_messages_total{consumer_group="bad"}', values: 0x15 1x15}
       - {series: 'rocketmq_send_to_dlq_messages_total{consumer_group="good"}', values: 0 7x14 0x15}
+      - {series: 'rocketmq_send_to_dlq_messages_total{consumer_group="bad for the first time", instance="old"}', values: _x15 1x15}
+      - {series: 'up{instance="old"}', values: 1x30}
+      - {series: 'rocketmq_send_to_dlq_messages_total{consumer_group="newly scraped", instance="new"}', values: _x15 7x15}
+      - {series: 'up{instance="new"}', values: _x15 1x15}
     promql_expr_test:
       - expr: count by (consumer_group) (ALERTS{alertname="ApogeeDeadLettersGrow", alertstate="firing"})
         eval_time: 20m
-        exp_samples: [{labels: '{consumer_group="bad"}', value: 1}]
+        exp_samples:
+          - {labels: '{consumer_group="bad"}', value: 1}
+          - {labels: '{consumer_group="bad for the first time"}', value: 1}
+
+  - name: ApogeeSendsRefused
+    interval: 1m
+    input_series:
+      - {series: 'apogee_refused_total{instance="bad"}', values: 0+60x30}
+      - {series: 'apogee_refused_total{instance="good"}', values: 0x17 500x13}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeSendsRefused", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
 
   - name: ApogeeTransactionStaysOpen
     interval: 1m
