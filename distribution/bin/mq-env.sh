@@ -86,6 +86,7 @@ run_java() {
     fi
     # JVM warnings go to standard error, because scripts parse standard output. The JVM ignores an outdated
     # class archive, as in a copied installation.
+    # A later second compiler and no leak detector in Netty make a start cheaper.
     # The unquoted words are lists of options: they are split, but not expanded as file patterns.
     set -f
     # shellcheck disable=SC2046,SC2086

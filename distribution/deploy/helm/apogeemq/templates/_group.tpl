@@ -113,6 +113,11 @@ spec:
               value: {{ include "apogeemq.addresses" (list .root 9876) | quote }}
             - name: APOGEE_LOG_FORMAT
               value: {{ quote $all.logFormat }}
+            # The probes need this port, whatever the settings say.
+            - name: APOGEE_METRICS_EXPORTER_TYPE
+              value: PROM
+            - name: APOGEE_METRICS_PROM_EXPORTER_PORT
+              value: {{ quote .ports.http }}
             # A pod returns with another address; the JVM would remember the old one for 30 s.
             - name: JAVA_OPT
               value: {{ printf "-Dsun.net.inetaddr.ttl=2 %s" .values.javaOptions | trim | quote }}
