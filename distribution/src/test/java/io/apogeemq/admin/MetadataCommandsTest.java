@@ -1,8 +1,5 @@
 package io.apogeemq.admin;
 
-import java.util.Optional;
-import io.apogeemq.remoting.protocol.growth.GrowthStep;
-import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +9,8 @@ import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.growth.GrowthPlan;
+import io.apogeemq.remoting.protocol.growth.GrowthStep;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.server.StandaloneServer;
 import java.io.IOException;
@@ -19,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

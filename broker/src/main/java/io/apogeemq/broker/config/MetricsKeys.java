@@ -14,7 +14,8 @@ public final class MetricsKeys {
     public static final ConfigKey CARDINALITY_LIMIT =
             ConfigKey.integer("metricsOtelCardinalityLimit")
                     .defaultsTo(50_000)
-                    .range(1, Integer.MAX_VALUE).lenient()
+                    .range(1, Integer.MAX_VALUE)
+                    .lenient()
                     .reloadable()
                     .means(
                             "maximum number of series of one metric; the others are counted in"
@@ -60,6 +61,11 @@ public final class MetricsKeys {
     }
 
     private static ConfigKey enable(String name, String what) {
-        return ConfigKey.bool(name).defaultsTo("true").lenient().reloadable().means("report " + what).build();
+        return ConfigKey.bool(name)
+                .defaultsTo("true")
+                .lenient()
+                .reloadable()
+                .means("report " + what)
+                .build();
     }
 }

@@ -2,10 +2,13 @@ package io.apogeemq.broker.inspect;
 
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.group.ConsumerGroup;
+import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.lag.LagFeature;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.QueueStanding;
 import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
@@ -36,6 +39,7 @@ final class BrokerInspector {
     private final FeatureHost host;
     private final MessageStore store;
     private final TopicConfigs topics;
+    private final GroupFeature groups;
     private final ConsumerOffsets offsets;
     private final LagFeature lag;
     private final LogGrowth growth;
@@ -43,12 +47,14 @@ final class BrokerInspector {
     BrokerInspector(
             FeatureHost host,
             TopicConfigs topics,
+            GroupFeature groups,
             ConsumerOffsets offsets,
             LagFeature lag,
             LogGrowth growth) {
         this.host = host;
         this.store = host.store();
         this.topics = topics;
+        this.groups = groups;
         this.offsets = offsets;
         this.lag = lag;
         this.growth = growth;
@@ -65,7 +71,7 @@ final class BrokerInspector {
                 RetentionKeys.read(host.live().values()).fileReservedTime().toMillis();
         List<TopicLag> found = new ArrayList<>();
         for (String group : offsets.groups()) {
-            if (GroupName.isSystem(group)) {
+            if (GroupName.isSystem(group) || groups.configs().findOrNull(group) == null) {
                 continue;
             }
             for (String name : offsets.topicsOf(group)) {
@@ -74,7 +80,7 @@ final class BrokerInspector {
                                 topic ->
                                         topic.isReadable()
                                                 || topic.isWritable()) // else it has moved
-                        .filter(topic -> hasBacklog(group, topic))
+                        .filter(topic -> isWanted(group, name) && hasBacklog(group, topic))
                         .map(topic -> reading.apply(group, topic))
                         .filter(row -> isExpiring(row.lag(), reservedMillis))
                         .ifPresent(row -> found.add(withoutQueues(row)));
@@ -82,6 +88,15 @@ final class BrokerInspector {
         }
         found.sort(Comparator.comparingLong(row -> row.lag().retentionMillis().orElseThrow()));
         return found.stream().limit(BrokerInspection.MAX_ROWS).toList();
+    }
+
+    /** Offsets outlast a subscription. Only members can tell that it has ended. */
+    private boolean isWanted(String name, String topic) {
+        ConsumerGroup group = groups.consumers().find(name);
+        return group.subscriptions().isEmpty()
+                || group.consumeType() == ConsumeType.CONSUME_ACTIVELY
+                || TopicName.isRetry(topic)
+                || group.subscriptionOrNull(topic) != null;
     }
 
     private boolean hasBacklog(String group, TopicConfig topic) {

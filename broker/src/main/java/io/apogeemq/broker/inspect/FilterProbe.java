@@ -5,6 +5,7 @@ import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection.FilterTrial;
+import io.apogeemq.remoting.protocol.inspect.GroupInspection.Stall;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.read.EntryFilter;
@@ -53,6 +54,22 @@ final class FilterProbe {
             skipped += Math.max(0, end - begin);
         }
         return new FilterTrial(false, skipped, tags(name, queueIds));
+    }
+
+    /** Tries so many of the oldest waiting messages, and as many of the newest. */
+    Stall trial(Stall stall, SubscriptionData subscription, int messages) {
+        EntryFilter filter = filterOf(subscription);
+        if (filter == EntryFilter.ALL) {
+            return stall;
+        }
+        String topic = subscription.topic();
+        int queueId = stall.queueId();
+        long end = store.maxOffset(topic, queueId);
+        long oldest = Math.min(end, stall.queueOffset() + messages);
+        boolean hasMatch =
+                hasMatch(topic, queueId, stall.queueOffset(), oldest, filter)
+                        || hasMatch(topic, queueId, Math.max(oldest, end - messages), end, filter);
+        return new Stall(queueId, stall.queueOffset(), stall.millis(), !hasMatch);
     }
 
     private EntryFilter filterOf(SubscriptionData subscription) {

@@ -14,6 +14,7 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection.FilterTrial;
+import io.apogeemq.remoting.protocol.inspect.GroupInspection.Stall;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.SortedSet;
@@ -94,7 +95,22 @@ final class GroupInspector {
                         .map(it -> it.statsDay().sum())
                         .orElse(0L),
                 trial(group, topic),
-                sample.stalls().getOrDefault(name, List.of()));
+                stalls(group, name, sample));
+    }
+
+    private List<Stall> stalls(ConsumerGroup group, String topic, StallWatch.Sample sample) {
+        List<Stall> found = sample.stalls().getOrDefault(topic, List.of());
+        SubscriptionData subscription = group.subscriptionOrNull(topic);
+        if (subscription == null || found.isEmpty()) {
+            return found;
+        }
+        int each = Math.max(1, trialsPerTopic(group) / found.size());
+        return found.stream().map(it -> probe.trial(it, subscription, each)).toList();
+    }
+
+    private static int trialsPerTopic(ConsumerGroup group) {
+        int share = TRIALS_PER_GROUP / Math.max(1, group.subscriptions().size());
+        return Math.min(TRIALS_PER_TOPIC, share);
     }
 
     private FilterTrial trial(ConsumerGroup group, TopicConfig topic) {
@@ -102,8 +118,7 @@ final class GroupInspector {
         if (subscription == null) {
             return FilterTrial.NONE;
         }
-        int share = TRIALS_PER_GROUP / group.subscriptions().size();
-        return probe.trial(topic, subscription, Math.min(TRIALS_PER_TOPIC, share));
+        return probe.trial(topic, subscription, trialsPerTopic(group));
     }
 
     /** A topic that was shrunk may have left messages in queues that it no longer has. */

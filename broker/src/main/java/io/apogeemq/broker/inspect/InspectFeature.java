@@ -45,7 +45,9 @@ public final class InspectFeature {
                         stats.counters(),
                         flow.reads(),
                         stalls);
-        var broker = new BrokerInspector(host, topics.configs(), offsets.committed(), lag, growth);
+        var broker =
+                new BrokerInspector(
+                        host, topics.configs(), groups, offsets.committed(), lag, growth);
         host.serve(
                 INSPECT_GROUP,
                 (request, reply) -> {

@@ -75,7 +75,8 @@ final class StallWatch {
                                         new Stall(
                                                 queue.queueId,
                                                 since.queueOffset,
-                                                millisSince(since.nanos))));
+                                                millisSince(since.nanos),
+                                                false)));
         return new Sample(millisSince(watched.connectedNanos), stalls);
     }
 

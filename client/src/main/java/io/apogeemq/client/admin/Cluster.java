@@ -204,12 +204,18 @@ public final class Cluster {
                         RequestCode.CLEAN_EXPIRED_CONSUMEQUEUE, CommandHeader.EMPTY));
     }
 
-    /** Makes a broker delete the queues of topics that no longer exist. */
-    public void cleanUnusedTopics(String brokerAddress) {
-        calls.ask(
-                "deletion of queues without a topic of broker '" + brokerAddress + "'",
-                brokerAddress,
-                RemotingCommand.request(RequestCode.CLEAN_UNUSED_TOPIC, CommandHeader.EMPTY));
+    /**
+     * Makes a broker delete the queues of topics that no longer exist.
+     *
+     * @return a warning for the operator, such as that a slave leaves this to its master; usually empty
+     */
+    public String cleanUnusedTopics(String brokerAddress) {
+        return calls.ask(
+                        "deletion of queues without a topic of broker '" + brokerAddress + "'",
+                        brokerAddress,
+                        RemotingCommand.request(
+                                RequestCode.CLEAN_UNUSED_TOPIC, CommandHeader.EMPTY))
+                .remark();
     }
 
     /** The producers that are connected to a broker, by group. */

@@ -200,7 +200,11 @@ public final class ConfigResolver {
                 .map(Given::value);
     }
 
-    private void accept(Given given, boolean isStrict, Map<String, ConfigSetting> settings, ConfigNotices notices) {
+    private void accept(
+            Given given,
+            boolean isStrict,
+            Map<String, ConfigSetting> settings,
+            ConfigNotices notices) {
         ConfigKey key = schema.key(given.key).orElseThrow();
         if (!key.name().equals(given.key)) {
             notices.renamed(given.key, key);

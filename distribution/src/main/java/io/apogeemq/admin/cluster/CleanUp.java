@@ -6,7 +6,6 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
-import io.apogeemq.client.admin.Cluster;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.apache.commons.cli.OptionGroup;
@@ -26,7 +25,7 @@ public final class CleanUp {
         return command(
                 "deleteExpiredCommitLog",
                 "delete log files older than fileReservedTime immediately",
-                Cluster::deleteExpiredLog);
+                (call, address) -> call.admin().cluster().deleteExpiredLog(address));
     }
 
     /** The command for queue files whose messages were deleted. */
@@ -34,7 +33,7 @@ public final class CleanUp {
         return command(
                 "cleanExpiredCQ",
                 "delete queue files whose messages were deleted",
-                Cluster::cleanExpiredQueues);
+                (call, address) -> call.admin().cluster().cleanExpiredQueues(address));
     }
 
     /** The command for queues whose topic no longer exists. */
@@ -42,11 +41,18 @@ public final class CleanUp {
         return command(
                 "cleanUnusedTopic",
                 "delete queues whose topic no longer exists",
-                Cluster::cleanUnusedTopics);
+                CleanUp::cleanUnusedTopics);
+    }
+
+    private static void cleanUnusedTopics(Invocation call, String address) {
+        String warning = call.admin().cluster().cleanUnusedTopics(address);
+        if (!warning.isEmpty()) {
+            call.warn("broker '" + address + "' has deleted nothing: " + warning);
+        }
     }
 
     private static Command command(
-            String name, String purpose, BiConsumer<Cluster, String> action) {
+            String name, String purpose, BiConsumer<Invocation, String> action) {
         return new Command(
                 Subject.CLUSTER,
                 name,
@@ -63,9 +69,9 @@ public final class CleanUp {
         return new Options().addOptionGroup(where);
     }
 
-    private static void run(Invocation call, BiConsumer<Cluster, String> action) {
+    private static void run(Invocation call, BiConsumer<Invocation, String> action) {
         Targets targets = targets(call);
-        targets.each(address -> action.accept(call.admin().cluster(), address));
+        targets.each(address -> action.accept(call, address));
         targets.requireAll();
         call.answer(
                 json -> {

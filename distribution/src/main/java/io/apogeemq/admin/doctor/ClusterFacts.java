@@ -15,11 +15,13 @@ import java.util.stream.Collectors;
  *
  * @param topics of each NameServer, if several answer
  * @param brokers sorted by name and id
+ * @param closedClusters those in whose routes no master is writable
  */
 record ClusterFacts(
         Registry registry,
         List<Asked<Set<String>>> topics,
         List<BrokerFacts> brokers,
+        Set<String> closedClusters,
         List<ControllerFacts> controllers) {
 
     /**

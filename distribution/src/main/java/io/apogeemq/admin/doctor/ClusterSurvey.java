@@ -9,12 +9,14 @@ import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,7 +61,31 @@ final class ClusterSurvey {
             topics = withoutRecentChanges(topics, topics(registry.reachable()));
         }
         List<BrokerFacts> brokers = fanout.each(registry.brokers(), this::broker);
-        return new ClusterFacts(registry, topics, brokers, controllers(brokers));
+        return new ClusterFacts(
+                registry, topics, brokers, closedClusters(registry), controllers(brokers));
+    }
+
+    /** Each broker has a topic with its own name. A healthy cluster costs one request. */
+    private Set<String> closedClusters(Registry registry) {
+        Map<String, Boolean> isClosed = new HashMap<>();
+        for (BrokerNode broker : registry.brokers()) {
+            if (broker.isMaster() && isClosed.getOrDefault(broker.cluster(), true)) {
+                isClosed.put(broker.cluster(), isClosed(registry.reachable().get(0), broker));
+            }
+        }
+        isClosed.values().removeIf(it -> !it);
+        return Set.copyOf(isClosed.keySet());
+    }
+
+    private boolean isClosed(String nameServer, BrokerNode master) {
+        return Asked.of(nameServer, () -> inspections.routeAt(nameServer, master.brokerName()))
+                .answer()
+                .flatMap(route -> route)
+                .filter(
+                        route ->
+                                route.queueDatas().stream()
+                                        .noneMatch(it -> QueuePermission.isWritable(it.perm())))
+                .isPresent();
     }
 
     private List<Asked<Set<String>>> topics(List<String> reachable) {

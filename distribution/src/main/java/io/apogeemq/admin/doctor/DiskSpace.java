@@ -107,7 +107,8 @@ final class DiskSpace implements Check {
         double perHour = (double) log.bytes * HOUR_MILLIS / Math.max(HOUR_MILLIS, log.spanMillis);
         long lastHour =
                 broker.inspection().answer().map(BrokerInspection::logBytesInHour).orElse(0L);
-        if (lastHour * PEAK_HOURS > room) {
+        boolean isTraffic = broker.node().isMaster(); // a new slave copies days within an hour
+        if (isTraffic && lastHour * PEAK_HOURS > room) {
             perHour = Math.max(perHour, (double) lastHour);
         }
         double keptHours = (log.bytes + room) / perHour;

@@ -8,7 +8,7 @@ import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.store.append.RefusalReason;
 import java.util.Optional;
 
-/** Masters that say that they take no messages. A disk above its limit has a finding of its own. */
+/** Masters that take no messages, or to which no route leads any. A disk above its limit has a finding of its own. */
 final class RefusedSends implements Check {
     private static final String STORE_REFUSES = "takes no messages: ";
     private static final String TOO_FEW_COPIES = "refusing messages: ";
@@ -37,6 +37,11 @@ final class RefusedSends implements Check {
                         finding.variant("copies")
                                 .text("minInSyncReplicas", master.setting("minInSyncReplicas"))
                                 .command("haStatus", "-b", address));
+            } else if (cluster.closedClusters().contains(master.node().cluster())) {
+                findings.add(
+                        finding.variant("closed")
+                                .text("cluster", master.node().cluster())
+                                .command("addWritePerm", "-b", master.node().brokerName()));
             }
         }
     }

@@ -6,6 +6,7 @@ import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
 import io.apogeemq.remoting.protocol.group.ConsumerConnection;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
  * @param routes by topic; empty inside if the NameServer knows none
  * @param reports of the members that had to be asked, by client id
  * @param stalls the queues that have stood still for longer than the patience
+ * @param configs of topics that may need a change, by {@link #key}
  * @param plans of the brokers on which a topic is closed for reading, by broker name
  */
 record GroupFacts(
@@ -38,12 +40,22 @@ record GroupFacts(
         SortedMap<String, Asked<Optional<TopicRouteData>>> routes,
         Map<String, Asked<ConsumerRunningInfo>> reports,
         List<StalledQueue> stalls,
+        Map<String, TopicConfig> configs,
         Map<String, List<GrowthPlan>> plans) {
 
-    /** The queues of a topic on one broker. */
-    record Placement(String topic, BrokerView broker, QueueData queues, boolean isOrdered) {
-        /** Sets the queues and the permission. What {@code updateTopic} is not told, it resets. */
-        String[] update(int readQueues, int perm) {
+    static String key(String topic, String brokerName) {
+        return topic + '@' + brokerName;
+    }
+
+    /**
+     * The queues of a topic on one broker.
+     *
+     * @param perm of the topic itself; that in the route also depends on broker and NameServer
+     */
+    record Placement(
+            String topic, BrokerView broker, QueueData queues, int perm, boolean isOrdered) {
+        /** Sets the queues and adds permissions. What {@code updateTopic} is not told, it resets. */
+        String[] update(int readQueues, int morePerm) {
             List<String> words =
                     new ArrayList<>(
                             List.of(
@@ -57,7 +69,7 @@ record GroupFacts(
                                     "-w",
                                     Integer.toString(queues.writeQueueNums()),
                                     "-p",
-                                    Integer.toString(perm)));
+                                    Integer.toString(perm | morePerm)));
             if (isOrdered) {
                 words.addAll(List.of("-o", "true"));
             }
@@ -122,16 +134,14 @@ record GroupFacts(
                         .flatMap(it -> it.answer().flatMap(any -> any).stream())
                         .toList()) {
             for (QueueData queues : route.queueDatas()) {
+                var config = Optional.ofNullable(configs.get(key(topic, queues.brokerName())));
+                int perm = config.map(TopicConfig::perm).orElse(queues.perm());
+                boolean isOrdered =
+                        config.map(TopicConfig::order).orElse(!route.orderTopicConf().isEmpty());
                 brokers.stream()
                         .filter(it -> it.node().brokerName().equals(queues.brokerName()))
                         .forEach(
-                                it ->
-                                        found.add(
-                                                new Placement(
-                                                        topic,
-                                                        it,
-                                                        queues,
-                                                        !route.orderTopicConf().isEmpty())));
+                                it -> found.add(new Placement(topic, it, queues, perm, isOrdered)));
             }
         }
         return found;

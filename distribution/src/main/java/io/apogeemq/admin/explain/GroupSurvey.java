@@ -5,6 +5,7 @@ import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.connection.ClientConnections;
@@ -14,6 +15,7 @@ import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
 import io.apogeemq.remoting.protocol.group.ClientConnection;
@@ -76,6 +78,7 @@ final class GroupSurvey {
                 routes,
                 reports,
                 stalls,
+                configs(brokers, routes),
                 plans(brokers, routes.values()));
     }
 
@@ -228,6 +231,33 @@ final class GroupSurvey {
                                 pulled.messages().stream()
                                         .filter(it -> it.queueOffset() == offset)
                                         .findAny());
+    }
+
+    private Map<String, TopicConfig> configs(
+            List<BrokerView> brokers, Map<String, Asked<Optional<TopicRouteData>>> routes) {
+        Map<String, TopicConfig> configs = new HashMap<>();
+        for (BrokerView broker : brokers) {
+            String name = broker.node().brokerName();
+            BrokerContents contents = admin.cluster().contents(broker.node().address());
+            for (String topic : routes.keySet()) {
+                if (queues(List.of(routes.get(topic)))
+                        .filter(it -> it.brokerName().equals(name))
+                        .anyMatch(it -> hidesMessages(it, broker.lag(topic)))) {
+                    broker.rules()
+                            .then(() -> contents.topic(topic))
+                            .answer()
+                            .flatMap(it -> it)
+                            .ifPresent(it -> configs.put(GroupFacts.key(topic, name), it));
+                }
+            }
+        }
+        return configs;
+    }
+
+    private static boolean hidesMessages(QueueData queues, Optional<TopicLag> lag) {
+        return !QueuePermission.isReadable(queues.perm())
+                || queues.writeQueueNums() > queues.readQueueNums()
+                || lag.filter(it -> it.lag().unreadable() > 0).isPresent();
     }
 
     private Map<String, List<GrowthPlan>> plans(

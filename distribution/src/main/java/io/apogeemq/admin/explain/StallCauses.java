@@ -118,7 +118,7 @@ final class StallCauses {
                 broker,
                 queue,
                 stall,
-                withoutHolder(broker, queue),
+                stall.isFilteredOut() ? Cause.FILTERED_OUT : withoutHolder(broker, queue),
                 Optional.empty(),
                 Optional.empty());
     }

@@ -28,6 +28,8 @@ record StalledQueue(
         LOCKED,
         /** No member has asked for the messages. */
         NOT_PULLED,
+        /** None of the messages is for the group. Pull consumers commit only what they got. */
+        FILTERED_OUT,
         /** Not all members told what they do. */
         UNKNOWN
     }

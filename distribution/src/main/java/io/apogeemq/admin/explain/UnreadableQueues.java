@@ -35,7 +35,7 @@ final class UnreadableQueues implements Check {
                             .count("waiting", waiting)
                             .position("readQueueNums", queues.readQueueNums())
                             .position("queuesInUse", inUse)
-                            .command(at.update(inUse, queues.perm())));
+                            .command(at.update(inUse, 0)));
         }
     }
 }

@@ -64,10 +64,7 @@ final class UnreadableTopics implements Check {
                         .count("behind", behind);
         if (broker.isReadable()) {
             return Optional.of(
-                    finding.command(
-                            at.update(
-                                    at.queues().readQueueNums(),
-                                    at.queues().perm() | QueuePermission.READ)));
+                    finding.command(at.update(at.queues().readQueueNums(), QueuePermission.READ)));
         }
         int perm =
                 broker.inspection().answer().orElseThrow().brokerPermission()

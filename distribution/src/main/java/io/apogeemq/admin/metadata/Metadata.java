@@ -1,17 +1,17 @@
 package io.apogeemq.admin.metadata;
 
-import java.util.List;
-import io.apogeemq.remoting.protocol.growth.GrowthPlan;
-import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.client.error.BrokerRefusedException;
-import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerContents;
+import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;

@@ -74,6 +74,7 @@ class DoctorTest {
 
         BrokerServer slave = servers.startSlave("s", 1);
         patient.examined();
+        assertTrue(patient.run("cleanUnusedTopic -b " + slave.address()).err().contains("slave"));
         servers.stop("m");
         assertSays(patient.found(Kind.NO_MASTER), slave.address());
     }
@@ -94,6 +95,24 @@ class DoctorTest {
         assertSays(patient.found(Kind.DISK_FULL), "87 % full", "deletes its oldest");
         servers.disk("a").fillTo(95);
         assertSays(patient.found(Kind.DISK_FULL), "95 % full", "refuses messages");
+    }
+
+    @Test
+    void oneMasterMayBeClosedForWritingButNotAll() {
+        servers.start("a", "brokerName=a");
+        servers.start("b", "brokerName=b");
+        patient.createTopic("Orders", 1, "b");
+        patient.operate("wipeWritePerm -b a");
+        patient.examined();
+
+        patient.operate("wipeWritePerm -b b");
+        Diagnosis wiped = patient.examined(Kind.SENDS_REFUSED);
+        assertSays(wiped.findings().get(0), "No broker is writable");
+        patient.paste(wiped.findings().get(0));
+        patient.examined();
+
+        patient.operate("updateBrokerConfig -c Cluster -k brokerPermission -v 4");
+        assertSays(patient.found(Kind.SENDS_REFUSED), "No broker is writable");
     }
 
     @Test
@@ -264,6 +283,10 @@ class DoctorTest {
         Diagnosis diagnosis = patient.examined(Kind.MESSAGES_EXPIRING);
         assertEquals(1, diagnosis.findings().size());
         assertSays(diagnosis.findings().get(0), "late is 400 messages behind", "70 h");
+
+        patient.createTopic("Invoices", 1);
+        patient.consume("late", "Invoices", "*"); // it no longer wants the backlog
+        patient.examined();
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.admin.finding.Verdict;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.FilterExpression;
@@ -24,6 +25,7 @@ import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.replication.BrokerGroup;
 import io.apogeemq.remoting.json.JsonObject;
@@ -269,8 +271,8 @@ class ExplainConsumerTest {
         assertSays(hanging, "offset 2 ", "4 messages behind");
         assertEquals(new Fact.Text(id), hanging.facts().get("msgId"));
         assertTrue(patient.paste(failing).contains(id));
-        String options = failing.remedy(Locale.ENGLISH).replaceAll(".* with (.*)\\.", "$1");
-        patient.operate("resetOffsetByTime -g failing -t Poisoned -s now " + options);
+        String skip = failing.remedy(Locale.ENGLISH).replaceAll(".* run '(.*)'\\.", "$1");
+        patient.operate(skip);
         patient.explained("failing");
     }
 
@@ -419,31 +421,80 @@ class ExplainConsumerTest {
     void queuesThatAStrategyGivesToNobody() {
         patient.createTopic("Orphans", 2);
         patient.send("Orphans", 4);
-        AllocationStrategy onlyFirst =
-                new AllocationStrategy() {
-                    @Override
-                    public String name() {
-                        return "FIRST";
-                    }
-
-                    @Override
-                    public List<MessageQueue> allocate(
-                            String group,
-                            String clientId,
-                            List<MessageQueue> queues,
-                            List<String> clientIds) {
-                        return queues.stream().filter(it -> it.queueId() == 0).toList();
-                    }
-                };
         patient.start(
                 patient.member("picky")
                         .subscribe("Orphans")
-                        .strategy(onlyFirst)
+                        .strategy(onlyFirstQueue())
                         .listener(message -> ConsumeResult.SUCCESS));
 
         Finding finding = patient.found("picky", Kind.QUEUES_NOT_PULLED);
         assertSays(finding, "2 messages behind");
         patient.paste(finding);
+    }
+
+    private static AllocationStrategy onlyFirstQueue() {
+        return new AllocationStrategy() {
+            @Override
+            public String name() {
+                return "FIRST";
+            }
+
+            @Override
+            public List<MessageQueue> allocate(
+                    String group,
+                    String clientId,
+                    List<MessageQueue> queues,
+                    List<String> clientIds) {
+                return queues.stream().filter(it -> it.queueId() == 0).toList();
+            }
+        };
+    }
+
+    /** A lite pull consumer commits no further than the last message that it got. */
+    @Test
+    void aQueueDoesNotStandStillAtMessagesThatTheFilterSkips() {
+        patient.createTopic("Mixed", 2);
+        patient.send("Mixed", 4);
+        for (String tag : List.of("paid", "sent")) {
+            patient.start(
+                    patient.member(tag)
+                            .subscribe("Mixed", FilterExpression.tags(tag))
+                            .strategy(onlyFirstQueue())
+                            .listener(message -> ConsumeResult.SUCCESS));
+        }
+        var inspections = new Inspections(patient.admin().connections(), Deadline.LONG);
+        Deadline.await(
+                () ->
+                        inspections.group(broker.address(), "sent").topics().stream()
+                                .flatMap(it -> it.stalls().stream())
+                                .anyMatch(it -> it.millis() > 2_000),
+                () -> "no stall");
+
+        patient.found("paid", Kind.QUEUES_NOT_PULLED);
+        patient.found("sent", Kind.FILTER_MATCHES_NOTHING);
+    }
+
+    @Test
+    void aRemedyKeepsTheSettingsThatTheRouteDoesNotShow() {
+        patient.createTopic("Kept", 1);
+        patient.send("Kept", 2);
+        patient.operate("updateTopic -b " + broker.address() + " -t Kept -r 1 -w 1 -p 2 -o true");
+        patient.operate("deleteKvConfig -s ORDER_TOPIC_CONFIG -k Kept");
+        patient.consume("keeping", "Kept", "*");
+
+        patient.operate("wipeWritePerm -b group");
+        try {
+            patient.paste(patient.found("keeping", Kind.TOPIC_NOT_READABLE));
+        } finally {
+            patient.operate("addWritePerm -b group");
+        }
+
+        TopicConfig topic =
+                patient.admin().cluster().contents(broker.address()).topic("Kept").orElseThrow();
+        assertEquals(List.of(6, true), List.of(topic.perm(), topic.order()));
+        Deadline.await(
+                () -> patient.admin().topics().route("Kept").queueDatas().get(0).perm() == 6,
+                () -> "still closed");
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.apogeemq.remoting.server;
 
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.common.concurrent.Histogram;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
 import java.util.ArrayList;

@@ -168,7 +168,17 @@ class BodyRoundTripTest {
     @Test
     void aSettingStaysOneSettingWhateverItsText() {
         Map<String, String> odd =
-                Map.of("a", "1\nlistenPort=7", "b", "C:\\new\\", "c", " x\ry", "d=e f", "", "#g", "2");
+                Map.of(
+                        "a",
+                        "1\nlistenPort=7",
+                        "b",
+                        "C:\\new\\",
+                        "c",
+                        " x\ry",
+                        "d=e f",
+                        "",
+                        "#g",
+                        "2");
 
         assertEquals(odd, PropertiesText.read(PropertiesText.write(odd)));
     }

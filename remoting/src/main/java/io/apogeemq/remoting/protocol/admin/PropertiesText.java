@@ -1,6 +1,5 @@
 package io.apogeemq.remoting.protocol.admin;
 
-import java.util.regex.Pattern;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * Settings as {@code key=value} lines, sorted: body of GET_BROKER_CONFIG (26), UPDATE_BROKER_CONFIG
@@ -29,7 +29,12 @@ public final class PropertiesText {
     public static byte[] write(Map<String, String> settings) {
         StringBuilder text = new StringBuilder();
         new TreeMap<>(settings)
-                .forEach((key, value) -> text.append(escape(key, SPECIAL_IN_KEY)).append('=').append(escape(value, SPECIAL_IN_VALUE)).append('\n'));
+                .forEach(
+                        (key, value) ->
+                                text.append(escape(key, SPECIAL_IN_KEY))
+                                        .append('=')
+                                        .append(escape(value, SPECIAL_IN_VALUE))
+                                        .append('\n'));
         return text.toString().getBytes(StandardCharsets.UTF_8);
     }
 

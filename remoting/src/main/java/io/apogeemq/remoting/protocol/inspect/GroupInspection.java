@@ -156,13 +156,16 @@ public record GroupInspection(
      * A queue in which messages wait for a connected group.
      *
      * @param millis the group has been at this offset for at least so long
+     * @param isFilteredOut the group's filter skips the waiting messages that were tried
      */
-    public record Stall(int queueId, long queueOffset, long millis) implements JsonBody {
+    public record Stall(int queueId, long queueOffset, long millis, boolean isFilteredOut)
+            implements JsonBody {
         public static Stall read(JsonObject in) {
             return new Stall(
                     in.requireInt("queueId"),
                     in.requireLong("queueOffset"),
-                    in.requireLong("millis"));
+                    in.requireLong("millis"),
+                    in.booleanOr("filteredOut", false));
         }
 
         @Override
@@ -171,6 +174,7 @@ public record GroupInspection(
                     .member("queueId", queueId)
                     .member("queueOffset", queueOffset)
                     .member("millis", millis)
+                    .member("filteredOut", isFilteredOut)
                     .endObject();
         }
     }
