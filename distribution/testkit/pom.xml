@@ -173,6 +173,10 @@
                                     <shadedPattern>io.apogeemq.testkit.shaded.io.netty</shadedPattern>
                                 </relocation>
                                 <relocation>
+                                    <pattern>org.snakeyaml.engine</pattern>
+                                    <shadedPattern>io.apogeemq.testkit.shaded.org.snakeyaml.engine</shadedPattern>
+                                </relocation>
+                                <relocation>
                                     <pattern>io.prometheus</pattern>
                                     <shadedPattern>io.apogeemq.testkit.shaded.io.prometheus</shadedPattern>
                                 </relocation>
