@@ -130,6 +130,18 @@ public final class ConfigKey {
                 .build();
     }
 
+    /** The same setting under another name. */
+    public ConfigKey named(String otherName) {
+        Builder same = new Builder(otherName, type).range(min, max).checkedBy(check);
+        same.defaultsTo(defaultText).defaultShownAs(defaultNote).means(meaning);
+        same.hasEffect = hasEffect;
+        same.plainUnit = plainUnit;
+        same.choices = choices;
+        same.isReloadable = isReloadable;
+        same.isSecret = isSecret;
+        return same.build();
+    }
+
     public String name() {
         return name;
     }

@@ -102,7 +102,8 @@ public final class ConfigResolver {
                                 ConfigSetting.COMMAND_LINE,
                                 "is not a setting; write it as key=value"));
             } else {
-                String key = word.substring(0, equals).trim();
+                String name = word.substring(0, equals).trim();
+                String key = schema.keyOfArgument(name).map(ConfigKey::name).orElse(name);
                 fromWords.add(
                         new Given(key, word.substring(equals + 1), ConfigSetting.COMMAND_LINE));
             }
@@ -280,7 +281,8 @@ public final class ConfigResolver {
             return Optional.of("; write an ASCII '=' behind it");
         }
         Optional<ConfigKey> critical = schema.nearlyCritical(given.key);
-        return schema.nearest(given.key)
+        return schema.keyOfArgument(given.key)
+                .or(() -> schema.nearest(given.key))
                 .filter(key -> critical.isEmpty() || key.hasEffect())
                 .or(() -> critical)
                 .map(key -> "; did you mean '" + key + "'?");

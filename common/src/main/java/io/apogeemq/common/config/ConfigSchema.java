@@ -27,6 +27,7 @@ public final class ConfigSchema {
     private final List<Section> sections;
     private final Map<String, ConfigKey> byName;
     private final Map<String, ConfigKey> byOldName;
+    private final Map<String, ConfigKey> byArgumentName;
     private final List<ConfigKey> critical;
     private final List<Replaced> replaced;
 
@@ -34,6 +35,7 @@ public final class ConfigSchema {
         this.sections = List.copyOf(from.sections);
         this.byName = new LinkedHashMap<>(from.byName);
         this.byOldName = Map.copyOf(from.byOldName);
+        this.byArgumentName = Map.copyOf(from.byArgumentName);
         this.critical = List.copyOf(from.critical);
         this.replaced = List.copyOf(from.replaced);
     }
@@ -45,6 +47,11 @@ public final class ConfigSchema {
     /** Finds a key by its current or former name. */
     public Optional<ConfigKey> key(String name) {
         return Optional.ofNullable(byName.getOrDefault(name, byOldName.get(name)));
+    }
+
+    /** See {@link Builder#alsoOnCommandLine}. */
+    Optional<ConfigKey> keyOfArgument(String name) {
+        return Optional.ofNullable(byArgumentName.get(name));
     }
 
     /** All keys, including those without effect, in order of declaration. */
@@ -130,6 +137,7 @@ public final class ConfigSchema {
         private final List<Section> sections = new ArrayList<>();
         private final Map<String, ConfigKey> byName = new LinkedHashMap<>();
         private final Map<String, ConfigKey> byOldName = new HashMap<>();
+        private final Map<String, ConfigKey> byArgumentName = new HashMap<>();
         private final List<ConfigKey> critical = new ArrayList<>();
         private final List<Replaced> replaced = new ArrayList<>();
 
@@ -173,6 +181,12 @@ public final class ConfigSchema {
         /** Accepts a former name of the key. */
         public Builder renamed(String oldName, ConfigKey key) {
             byOldName.put(oldName, key);
+            return this;
+        }
+
+        /** Accepts another name in {@code key=value} arguments. In a file it is unknown. */
+        public Builder alsoOnCommandLine(String otherName, ConfigKey key) {
+            byArgumentName.put(otherName, key);
             return this;
         }
 

@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.client;
 
+import io.apogeemq.remoting.tls.TlsClient;
 import io.apogeemq.remoting.transport.ChannelConnection;
 import io.apogeemq.remoting.transport.Channels;
 import io.apogeemq.remoting.transport.EventLoops;
@@ -11,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Consumer;
 
 /**
  * One connection per address, opened on demand and reopened when it breaks.
@@ -23,12 +25,20 @@ final class ConnectionPool {
     private final RequestReceiver receiver;
     private final ConcurrentMap<String, CompletableFuture<ChannelConnection>> byAddress =
             new ConcurrentHashMap<>();
+    private final TlsClient tls; // null: plaintext
     private volatile boolean closed;
 
     ConnectionPool(ClientConfig config, EventLoops loops, RequestReceiver receiver) {
         this.config = config;
         this.loops = loops;
         this.receiver = receiver;
+        this.tls = config.tls().isEnabled() ? new TlsClient(config.tls()) : null;
+    }
+
+    void prepareTls() {
+        if (tls != null) {
+            tls.prepare();
+        }
     }
 
     /** The open connection to the address, or one that is being opened. */
@@ -69,6 +79,9 @@ final class ConnectionPool {
                     connection.thenAccept(ChannelConnection::close); // if it was open
                 });
         byAddress.clear();
+        if (tls != null) {
+            tls.close();
+        }
     }
 
     private static boolean isUsable(CompletableFuture<ChannelConnection> connection) {
@@ -79,54 +92,69 @@ final class ConnectionPool {
     }
 
     private CompletableFuture<ChannelConnection> open(String address) {
+        HostAndPort peer = HostAndPort.parse(address);
         CompletableFuture<ChannelConnection> opened = new CompletableFuture<>();
-        HostAndPort hostAndPort = HostAndPort.parse(address);
-        hostAndPort
-                .resolve()
+        peer.resolve()
+                .thenCompose(resolved -> tls == null ? plain(resolved) : secure(peer, resolved))
                 .whenComplete(
-                        (socketAddress, failure) -> {
-                            if (failure != null) {
-                                opened.completeExceptionally(
-                                        new RemotingException.ConnectFailed(address, failure));
+                        (channel, failure) -> {
+                            if (failure == null) {
+                                hand(address, channel, opened);
                             } else {
-                                connect(address, socketAddress, opened);
+                                opened.completeExceptionally(
+                                        new RemotingException.ConnectFailed(
+                                                address, failure.getCause()));
                             }
                         });
         return opened;
     }
 
-    private void connect(
-            String address,
-            InetSocketAddress socketAddress,
-            CompletableFuture<ChannelConnection> opened) {
-        ChannelFuture connecting;
-        try {
-            connecting =
-                    Channels.connect(
-                            loops,
-                            socketAddress,
-                            config.connectTimeout(),
-                            config.connection(),
-                            receiver);
-        } catch (RuntimeException e) { // the io threads are shut down
-            opened.completeExceptionally(new RemotingException.ConnectFailed(address, e));
-            return;
-        }
+    private CompletableFuture<Channel> plain(InetSocketAddress address) {
+        return connect(address, channel -> {});
+    }
+
+    private CompletableFuture<Channel> secure(HostAndPort peer, InetSocketAddress address) {
+        return tls.handshake(peer.host(), peer.port(), loops.allocator())
+                .thenCompose(
+                        handshake ->
+                                connect(address, handshake::addTo)
+                                        .thenCompose(
+                                                channel ->
+                                                        handshake
+                                                                .done()
+                                                                .thenApply(done -> channel)));
+    }
+
+    private CompletableFuture<Channel> connect(
+            InetSocketAddress address, Consumer<Channel> prepare) {
+        ChannelFuture connecting =
+                Channels.connect(
+                        loops,
+                        address,
+                        config.connectTimeout(),
+                        config.connection(),
+                        receiver,
+                        prepare);
+        CompletableFuture<Channel> connected = new CompletableFuture<>();
         connecting.addListener(
                 done -> {
-                    if (!done.isSuccess()) {
-                        opened.completeExceptionally(
-                                new RemotingException.ConnectFailed(address, done.cause()));
-                        return;
-                    }
-                    Channel channel = connecting.channel();
-                    ChannelConnection connection = channel.pipeline().get(ChannelConnection.class);
-                    if (connection == null || !opened.complete(connection)) {
-                        channel.close();
-                        opened.completeExceptionally(new RemotingException.Closed(address));
-                    } else if (closed) { // while the connection was opened
-                        connection.close();
+                    if (done.isSuccess()) {
+                        connected.complete(connecting.channel());
+                    } else {
+                        connected.completeExceptionally(done.cause());
                     }
                 });
+        return connected;
+    }
+
+    private void hand(
+            String address, Channel channel, CompletableFuture<ChannelConnection> opened) {
+        ChannelConnection connection = channel.pipeline().get(ChannelConnection.class);
+        if (connection == null || !opened.complete(connection)) {
+            channel.close();
+            opened.completeExceptionally(new RemotingException.Closed(address));
+        } else if (closed) { // while the connection was opened
+            connection.close();
+        }
     }
 }

@@ -54,6 +54,15 @@ public final class RemotingClient implements Caller {
     }
 
     /**
+     * Reads the files for TLS now, if it is on, rather than at the first request. Blocks.
+     *
+     * @throws io.apogeemq.remoting.tls.TlsException if they can't be used
+     */
+    public void prepareTls() {
+        connections.prepareTls();
+    }
+
+    /**
      * Sends a request and returns its response, a detached command that the caller releases.
      *
      * <p>Fails with {@link RemotingException}. The request's body is released in any case.

@@ -7,6 +7,8 @@ import java.nio.ByteBuffer;
 /**
  * A connection that carries plain bytes, such as the log of a master.
  *
+ * <p>The side that connects speaks first: its first byte tells TLS from plaintext.
+ *
  * <p>Threads: one reads, one writes, any closes. Closing ends a read or write that waits.
  */
 public interface Link extends AutoCloseable {

@@ -59,10 +59,15 @@ public interface Machine extends Loops {
      */
     Link connect(String address, Duration timeout) throws IOException;
 
+    /** Connects to a port and leaves at once. Fails like {@link #connect}. */
+    default void knock(String address, Duration timeout) throws IOException {
+        connect(address, timeout).close();
+    }
+
     /** Whether a port accepts connections. Blocks. */
     default boolean isAccepted(String address, Duration timeout) {
         try {
-            connect(address, timeout).close();
+            knock(address, timeout);
             return true;
         } catch (IOException e) {
             return false;
@@ -72,7 +77,7 @@ public interface Machine extends Loops {
     /** Whether a port refuses connections: then its process has ended. Blocks. */
     default boolean isRefused(String address, Duration timeout) {
         try {
-            connect(address, timeout).close();
+            knock(address, timeout);
             return false;
         } catch (ConnectException e) {
             return true;

@@ -13,9 +13,13 @@ import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.Server;
 import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.tls.Failures;
+import io.apogeemq.remoting.tls.TlsClient;
+import io.apogeemq.remoting.tls.TlsException;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -50,7 +54,11 @@ record RealMachine(EventLoops ioThreads, Clock clock) implements Machine {
 
     @Override
     public Caller client(ConnectionListener listener) {
-        return new RemotingClient(ClientConfig.DEFAULT, ioThreads, ProcessorTable.NONE, listener);
+        return new RemotingClient(
+                ClientConfig.DEFAULT.withTls(ioThreads.clientTls()),
+                ioThreads,
+                ProcessorTable.NONE,
+                listener);
     }
 
     @Override
@@ -61,16 +69,41 @@ record RealMachine(EventLoops ioThreads, Clock clock) implements Machine {
 
     @Override
     public Link.Port listen(String bindAddress, int port) throws IOException {
-        return SocketLink.listen(new InetSocketAddress(bindAddress, port));
+        return SocketLink.listen(new InetSocketAddress(bindAddress, port), ioThreads.tls());
     }
 
     @Override
     public Link connect(String address, Duration timeout) throws IOException {
+        InetSocketAddress peer = resolve(address);
+        Link socket = SocketLink.connect(peer, timeout);
+        if (!ioThreads.clientTls().isEnabled()) {
+            return socket;
+        }
+        try (var tls = new TlsClient(ioThreads.clientTls())) {
+            var secure =
+                    new TlsLink(
+                            socket,
+                            tls.newEngine(peer.getHostString(), peer.getPort()),
+                            ByteBuffer.allocate(0));
+            secure.handshake();
+            return secure;
+        } catch (IOException | TlsException e) {
+            socket.close();
+            throw new IOException(Failures.ofClient(e).getMessage(), e);
+        }
+    }
+
+    /** Without a handshake, which a frozen process would not answer. */
+    @Override
+    public void knock(String address, Duration timeout) throws IOException {
+        SocketLink.connect(resolve(address), timeout).close();
+    }
+
+    private static InetSocketAddress resolve(String address) throws IOException {
         int colon = address.lastIndexOf(':');
         try {
             int port = Integer.parseInt(address.substring(colon + 1));
-            return SocketLink.connect(
-                    new InetSocketAddress(address.substring(0, colon), port), timeout);
+            return new InetSocketAddress(address.substring(0, colon), port);
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new IOException("'" + address + "' is not an address of the form host:port", e);
         }

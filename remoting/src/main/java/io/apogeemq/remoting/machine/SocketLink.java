@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.machine;
 
+import io.apogeemq.remoting.tls.TlsServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -22,7 +23,7 @@ final class SocketLink implements Link {
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
     }
 
-    static Link.Port listen(InetSocketAddress address) throws IOException {
+    static Link.Port listen(InetSocketAddress address, TlsServer tls) throws IOException {
         ServerSocketChannel server = ServerSocketChannel.open();
         try {
             server.setOption(StandardSocketOptions.SO_REUSEADDR, true);
@@ -36,7 +37,7 @@ final class SocketLink implements Link {
             public Link accept() throws IOException {
                 SocketChannel channel = server.accept();
                 try {
-                    return new SocketLink(channel);
+                    return new AcceptedLink(new SocketLink(channel), tls);
                 } catch (IOException e) {
                     channel.close();
                     throw e;

@@ -2,11 +2,15 @@ package io.apogeemq.remoting.transport;
 
 import io.apogeemq.remoting.command.CorruptFrameException;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.tls.Failures;
+import io.apogeemq.remoting.tls.Records;
+import io.apogeemq.remoting.tls.TlsStarted;
 import io.apogeemq.remoting.transport.PendingCalls.PendingCall;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.DecoderException;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -64,6 +68,9 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
     private int pauses;
     private boolean wasPaused; // so complete frames may be left over
     private boolean closed;
+    private boolean isClosing; // after an error
+    private boolean isEncrypted;
+    private String closeReason; // null: not known
     private Future<?> idleCheck; // null before the channel is active
     private long reads;
     private long frames;
@@ -225,7 +232,7 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
         if (item instanceof PendingCall call) {
             if (closed || !channel.isActive()) {
                 call.request.release();
-                call.completeExceptionally(new RemotingException.Closed(remoteAddress));
+                call.completeExceptionally(closedFailure());
                 return;
             }
             pendingCalls.add(call);
@@ -250,9 +257,27 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
     }
 
     @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event == TlsStarted.EVENT) {
+            isEncrypted = true;
+            received.expectEncryptedReads();
+            out.encrypt();
+        } else {
+            ReferenceCountUtil.release(event);
+        }
+    }
+
+    @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        if (!(message instanceof ByteBuf bytes)) {
+        // One read can have several TLS records, and an earlier one may have ended the connection.
+        if (!(message instanceof ByteBuf bytes) || (isEncrypted && isClosing)) {
             ReferenceCountUtil.release(message);
+            return;
+        }
+        if (reads == 0 && !accepted && isAlert(bytes)) {
+            bytes.release();
+            closeReason = Records.TLS_REQUIRED;
+            channel.close();
             return;
         }
         handling = true;
@@ -261,9 +286,13 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
         handleReceived();
     }
 
+    private static boolean isAlert(ByteBuf first) {
+        return first.isReadable() && Records.isAlert(first.getByte(first.readerIndex()));
+    }
+
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        if (closed) {
+        if (closed || (isEncrypted && isClosing)) {
             return;
         }
         handling = true;
@@ -285,7 +314,12 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
      * connection.
      */
     private void handleLeftover() {
-        channel.pipeline().fireChannelReadComplete();
+        ChannelHandlerContext tls = channel.pipeline().context(TlsStarted.HANDLER);
+        if (tls == null) {
+            channel.pipeline().fireChannelReadComplete();
+        } else {
+            tls.fireChannelReadComplete(); // not through it: it would read on, whatever we wait for
+        }
     }
 
     @Override
@@ -302,7 +336,7 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
         }
         out.release();
         received.release();
-        pendingCalls.failAll(new RemotingException.Closed(remoteAddress));
+        pendingCalls.failAll(closedFailure());
         failOutbox();
         receiver.onClose(this);
     }
@@ -328,8 +362,10 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
     }
 
     private void closeAfter(Throwable cause) {
-        if (cause instanceof IOException) {
-            log.debug("connection broken peer={} cause={}", remoteAddress, cause.getMessage());
+        isClosing = true;
+        Throwable inner = cause instanceof DecoderException ? cause.getCause() : cause; // of TLS
+        if (inner instanceof IOException) {
+            log.debug("connection broken peer={} cause={}", remoteAddress, inner.getMessage());
         } else {
             log.warn("closing a connection after an internal error peer={}", remoteAddress, cause);
         }
@@ -353,6 +389,7 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
                     "closing a connection that does not speak the protocol peer={} reason={}",
                     remoteAddress,
                     e.getMessage());
+            isClosing = true;
             received.release();
             channel.close();
         } finally {
@@ -454,12 +491,21 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
         channel.close();
     }
 
+    private RemotingException closedFailure() {
+        if (closeReason != null) {
+            return new RemotingException.Closed(remoteAddress, closeReason);
+        }
+        return isEncrypted && !accepted && reads == 0
+                ? new RemotingException.Closed(remoteAddress, Failures.CLOSED_AFTER_HANDSHAKE)
+                : new RemotingException.Closed(remoteAddress);
+    }
+
     private void failOutbox() {
         Object item;
         while ((item = outbox.poll()) != null) {
             if (item instanceof PendingCall call) {
                 call.request.release();
-                call.completeExceptionally(new RemotingException.Closed(remoteAddress));
+                call.completeExceptionally(closedFailure());
             } else {
                 ((RemotingCommand) item).release();
             }

@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.transport;
 
+import io.apogeemq.remoting.tls.TlsServer;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -9,6 +10,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Opens listening and client channels with their options. */
@@ -42,6 +44,7 @@ public final class Channels {
                                             options,
                                             receiver,
                                             true);
+                                    loops.tls().addTo(channel, TlsServer.Protocol.REMOTING);
                                 } else {
                                     channel.close();
                                 }
@@ -68,6 +71,21 @@ public final class Channels {
             Duration timeout,
             ConnectionOptions options,
             RequestReceiver receiver) {
+        return connect(loops, address, timeout, options, receiver, channel -> {});
+    }
+
+    /**
+     * The same, with more handlers.
+     *
+     * @param prepare gets the channel before it connects
+     */
+    public static ChannelFuture connect(
+            EventLoops loops,
+            InetSocketAddress address,
+            Duration timeout,
+            ConnectionOptions options,
+            RequestReceiver receiver,
+            Consumer<Channel> prepare) {
         return new Bootstrap()
                 .group(loops.group())
                 .channel(loops.clientChannel())
@@ -80,6 +98,7 @@ public final class Channels {
                             @Override
                             protected void initChannel(Channel channel) {
                                 equip(channel, address, loops, options, receiver, false);
+                                prepare.accept(channel);
                             }
                         })
                 .connect(address);

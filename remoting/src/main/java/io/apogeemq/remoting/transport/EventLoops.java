@@ -1,5 +1,8 @@
 package io.apogeemq.remoting.transport;
 
+import io.apogeemq.remoting.tls.ClientTls;
+import io.apogeemq.remoting.tls.TlsServer;
+import io.apogeemq.remoting.tls.TlsSettings;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
@@ -30,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The io threads of a process and their transport, shared by servers and clients.
+ * The io threads of a process and their transport, TLS included, shared by servers and clients.
  *
  * <p>Threads: safe for any thread. Threads start on first use; {@link #close} stops and joins them.
  */
@@ -47,6 +50,8 @@ public final class EventLoops implements AutoCloseable {
     private final ThreadLocal<IoThreadState> ioThreadState;
     private final Queue<IoThreadState> ioThreadStates = new ConcurrentLinkedQueue<>();
     private final AtomicInteger accepted = new AtomicInteger();
+    private final TlsServer tls;
+    private final ClientTls clientTls;
 
     /**
      * Creates io threads with the given transport.
@@ -55,8 +60,13 @@ public final class EventLoops implements AutoCloseable {
      * @throws TransportUnavailable if this machine does not support the transport
      */
     public EventLoops(String threadName, int threads, Transport wanted) {
+        this(threadName, threads, wanted, TlsSettings.DEFAULT);
+    }
+
+    /** The same, for servers with these settings of TLS. */
+    public EventLoops(String threadName, int threads, Transport wanted, TlsSettings tls) {
         // Half of the direct memory; the other half is for answers and reads.
-        this(threadName, threads, wanted, PlatformDependent.maxDirectMemory() / 2);
+        this(threadName, threads, wanted, PlatformDependent.maxDirectMemory() / 2, tls);
     }
 
     /**
@@ -65,6 +75,17 @@ public final class EventLoops implements AutoCloseable {
      * @param frameMemoryBytes budget of incomplete and waiting frames, see {@link FrameMemory}
      */
     public EventLoops(String threadName, int threads, Transport wanted, long frameMemoryBytes) {
+        this(threadName, threads, wanted, frameMemoryBytes, TlsSettings.DEFAULT);
+    }
+
+    private EventLoops(
+            String threadName,
+            int threads,
+            Transport wanted,
+            long frameMemoryBytes,
+            TlsSettings tlsSettings) {
+        this.tls = new TlsServer(tlsSettings);
+        this.clientTls = tlsSettings.client();
         this.transport = wanted.resolve();
         this.group =
                 new MultiThreadIoEventLoopGroup(
@@ -104,6 +125,16 @@ public final class EventLoops implements AutoCloseable {
         return allocator;
     }
 
+    /** TLS of the ports that are served on these threads. */
+    public TlsServer tls() {
+        return tls;
+    }
+
+    /** How servers on these threads connect to other servers. */
+    public ClientTls clientTls() {
+        return clientTls;
+    }
+
     /** Number of connections opened by peers to all servers, which maintain it. */
     public AtomicInteger accepted() {
         return accepted;
@@ -139,6 +170,7 @@ public final class EventLoops implements AutoCloseable {
     @Override
     public void close() {
         group.shutdownGracefully(0, STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
+        tls.close();
         for (IoThreadState state; (state = ioThreadStates.poll()) != null; ) {
             state.release();
         }

@@ -1,6 +1,7 @@
 package io.apogeemq.remoting.transport;
 
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.tls.TlsStarted;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -16,7 +17,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>While the channel has nothing unsent, bytes go directly to the socket, bypassing the channel's
  * queue, which saves a sixth of the time of a drain. What the socket does not accept goes through
- * the queue, and so does everything after it until the queue is empty.
+ * the queue, and so does everything after it until the queue is empty. With TLS, everything goes
+ * through {@link PacedWrites}.
  *
  * <p>Threads: confined to the channel's io thread.
  */
@@ -37,6 +39,7 @@ final class OutboundBytes {
     private final Channel channel;
     private final ChannelHandler handler;
     private final IoThreadState ioThread;
+    private PacedWrites paced; // null: plaintext
     private OutboundBatch batch; // null: nothing gathered
     private boolean unflushed; // the channel's queue has bytes that were not flushed
     private long buffersWritten; // handed to the channel or the socket so far
@@ -44,12 +47,18 @@ final class OutboundBytes {
     private long bytesGone; // of the next one, the same
 
     /**
-     * @param handler the only handler of the channel's pipeline
+     * @param handler the only handler of the channel's pipeline, unless that has TLS
      */
     OutboundBytes(Channel channel, ChannelHandler handler, IoThreadState ioThread) {
         this.channel = channel;
         this.handler = handler;
         this.ioThread = ioThread;
+    }
+
+    /** The channel has got a TLS handler. */
+    void encrypt() {
+        paced = new PacedWrites();
+        channel.pipeline().addAfter(TlsStarted.HANDLER, null, paced);
     }
 
     /**
@@ -58,7 +67,9 @@ final class OutboundBytes {
      */
     boolean hasProgressed() {
         ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer(); // null: closed
-        long gone = buffersWritten - (unsent == null ? 0 : unsent.size());
+        long gone =
+                (paced == null ? buffersWritten : paced.passedBytes())
+                        - (unsent == null ? 0 : unsent.size());
         long bytes = unsent == null ? 0 : unsent.currentProgress();
         boolean hasProgressed = gone != buffersGone || bytes != bytesGone;
         buffersGone = gone;

@@ -38,6 +38,7 @@ final class ReceivedBytes {
 
     private int takenBytes; // of the memory, for the incomplete frame
     private boolean lacksMemory;
+    private boolean isEncrypted;
 
     ReceivedBytes(IoThreadState ioThread, Channel channel, InetAddress peer) {
         this.ioThread = ioThread;
@@ -47,10 +48,17 @@ final class ReceivedBytes {
         this.peer = peer;
     }
 
+    /** The socket has TLS records, which must not be read into a frame. */
+    void expectEncryptedReads() {
+        isEncrypted = true;
+    }
+
     /** The buffer for the next read if much of a frame is missing, else null. The caller owns it. */
     ByteBuf restOfLargeFrame() {
         int missing =
-                incomplete == null || read != null ? 0 : takenBytes - incomplete.readableBytes();
+                incomplete == null || read != null || isEncrypted
+                        ? 0
+                        : takenBytes - incomplete.readableBytes();
         rest =
                 missing < LARGE_REST_BYTES
                         ? null

@@ -43,6 +43,10 @@ public class RemotingException extends RuntimeException {
         public Closed(Object peer) {
             super("connection to '" + peer + "' is closed", null);
         }
+
+        Closed(Object peer, String reason) {
+            super("connection to '" + peer + "' is closed: " + reason, null);
+        }
     }
 
     /** Too many unanswered requests to the same peer; the request was not sent. */

@@ -1,0 +1,148 @@
+package io.apogeemq.remoting.tls;
+
+import io.apogeemq.common.concurrent.BoundedExecutor;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.LogThrottle;
+import io.apogeemq.remoting.tls.ServerTls.ClientCertificate;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
+import java.time.Duration;
+import java.util.Optional;
+import javax.net.ssl.SSLEngine;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The accepting side of TLS, for all ports of a process. The first byte of a connection tells TLS
+ * from plaintext. Until one begins with TLS, this starts no thread and loads no implementation.
+ *
+ * <p>Threads: safe for any thread. Owns the thread {@code tls}, which does the expensive parts of all
+ * handshakes, so a flood of them takes one core at most.
+ */
+public final class TlsServer implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(TlsServer.class);
+
+    /** A connection is closed if its handshake takes longer. */
+    public static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final int MAX_HANDSHAKES = 1024;
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
+
+    /** What a port speaks. */
+    public enum Protocol {
+        /** Frames, or the replicated log. */
+        REMOTING,
+        /** HTTP/2, offered by ALPN. */
+        H2,
+        /**
+         * HTTP/1.1. Probes can't always use TLS or certificates, so their absence does not close
+         * the connection: the server must check each request with {@link #objection}.
+         */
+        HTTP
+    }
+
+    private final ServerTls settings;
+    private final Duration handshakeTimeout;
+    private final OpenHandshakes handshakes;
+    private final BoundedExecutor thread;
+    private final LogThrottle failures = new LogThrottle(LOG_INTERVAL, Clock.SYSTEM);
+    private ServerContexts contexts; // guarded by this; null: not needed so far
+
+    public TlsServer(TlsSettings settings) {
+        this(settings, HANDSHAKE_TIMEOUT, MAX_HANDSHAKES);
+    }
+
+    TlsServer(TlsSettings settings, Duration handshakeTimeout, int maxHandshakes) {
+        this.settings = settings.server();
+        this.handshakeTimeout = handshakeTimeout;
+        this.handshakes = new OpenHandshakes(maxHandshakes);
+        this.thread = new BoundedExecutor("tls", 1, 4 * MAX_HANDSHAKES);
+    }
+
+    public TlsMode mode() {
+        return settings.mode();
+    }
+
+    /**
+     * Prepares TLS now if it is enforced or files are named, so that a mistake shows at the start
+     * and the first client does not wait. Blocks.
+     *
+     * @throws TlsException if handshakes would fail; they work once the files are mended
+     */
+    public void prepare() {
+        boolean isConfigured =
+                settings.keys().isPresent()
+                        || settings.clientCertificate() != ClientCertificate.NONE;
+        if (mode() == TlsMode.ENFORCING || (mode() == TlsMode.PERMISSIVE && isConfigured)) {
+            contexts().get(Protocol.REMOTING);
+        }
+    }
+
+    /**
+     * Puts TLS in front of the handlers of an accepted channel. What they write is held back until
+     * the peer has sent a byte. For plaintext, nothing of this stays in the pipeline; for TLS they
+     * get the event {@link TlsStarted} before any bytes.
+     */
+    public void addTo(Channel accepted, Protocol protocol) {
+        accepted.pipeline().addFirst(new FirstByte(this, protocol));
+    }
+
+    /** Why a channel that has sent bytes must not be served; empty if it may. */
+    public Optional<String> objection(Channel channel) {
+        if (!TlsStarted.isOn(channel)) {
+            return mode() == TlsMode.ENFORCING
+                    ? Optional.of("this port requires TLS; use https://")
+                    : Optional.empty();
+        }
+        return settings.clientCertificate() == ClientCertificate.REQUIRE
+                        && !ServerHandshake.hasPeerCertificate(channel)
+                ? Optional.of("this port requires a client certificate")
+                : Optional.empty();
+    }
+
+    /**
+     * An engine for a connection without Netty; release it with {@code ReferenceCountUtil}. Blocks.
+     *
+     * @throws TlsException if the certificate can't be used
+     */
+    public SSLEngine newEngine() {
+        return contexts().get(Protocol.REMOTING).newEngine(ByteBufAllocator.DEFAULT);
+    }
+
+    synchronized ServerContexts contexts() {
+        if (contexts == null) {
+            contexts = new ServerContexts(settings);
+        }
+        return contexts;
+    }
+
+    Duration handshakeTimeout() {
+        return handshakeTimeout;
+    }
+
+    OpenHandshakes handshakes() {
+        return handshakes;
+    }
+
+    boolean tryExecute(Runnable task) {
+        return thread.tryExecute(task);
+    }
+
+    /** Logs why a peer was not accepted, unless another was logged just now. */
+    void refused(Channel channel, String reason) {
+        long suppressed = failures.pass();
+        if (suppressed != LogThrottle.SUPPRESSED) {
+            log.warn(
+                    "refused a connection: {} peer={} local={} suppressed={}",
+                    reason,
+                    channel.remoteAddress(),
+                    channel.localAddress(),
+                    suppressed);
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+    }
+}
