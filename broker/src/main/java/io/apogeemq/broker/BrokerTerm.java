@@ -23,6 +23,7 @@ import io.apogeemq.broker.lag.LagFeature;
 import io.apogeemq.broker.lock.LockFeature;
 import io.apogeemq.broker.metrics.MetricsFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
+import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.pull.PullFeature;
 import io.apogeemq.broker.query.QueryFeature;
 import io.apogeemq.broker.registration.NamesrvRegistration;
@@ -65,6 +66,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
     private final ReplicationFeature replication;
     private final DelayFeature delays;
     private final PullFeature pulls;
+    private final PopFeature pops;
     private final CopyJobFeature copyJobs;
     private final GrowthFeature growth;
     private final FollowerFeature follower;
@@ -157,6 +159,13 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             stats,
                             flow,
                             replication::slavesRead);
+            pops =
+                    new PopFeature(
+                            host,
+                            new PopFeature.Needs(
+                                    state, topics, groups, offsets, stats, delays, flow, sends,
+                                    pulls, acks),
+                            before.map(it -> it.pops));
             copyJobs =
                     new CopyJobFeature(
                             host,

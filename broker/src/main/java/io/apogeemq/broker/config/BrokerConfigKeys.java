@@ -374,6 +374,8 @@ public final class BrokerConfigKeys {
                         .add(DelayKeys.TIMER_LOG_FILE_BYTES)
                         .section("Transactional messages")
                         .add(TransactionKeys.all())
+                        .section("POP consumption")
+                        .add(PopKeys.all())
                         .section("Index of keys")
                         .add(IndexKeys.all())
                         .section("Metrics")

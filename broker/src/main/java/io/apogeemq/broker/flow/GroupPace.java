@@ -44,9 +44,27 @@ public final class GroupPace {
                 read.topic(),
                 read.queueId(),
                 read.queueOffset(),
-                portion(read.maxMessages(), quota().messagesPerSecond()),
-                portion(read.maxBytes(), quota().bytesPerSecond()),
+                trimMessages(read.maxMessages()),
+                trimBytes(read.maxBytes()),
                 read.filter());
+    }
+
+    public int trimMessages(int wanted) {
+        return portion(wanted, quota().messagesPerSecond());
+    }
+
+    public int trimBytes(int wanted) {
+        return portion(wanted, quota().bytesPerSecond());
+    }
+
+    /** Nanoseconds until a pop may take a portion. Pops book no turns: any of them can take any message. */
+    public long delayNanos() {
+        return limit.delayNanos(clock.nanoTime());
+    }
+
+    /** Counts what a pop has taken. */
+    public void use(int messages, int bytes) {
+        limit.book(messages, bytes, clock.nanoTime(), Long.MAX_VALUE);
     }
 
     /**

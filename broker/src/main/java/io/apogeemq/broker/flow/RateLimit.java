@@ -49,6 +49,11 @@ final class RateLimit {
         return messagesUsedUntil - nowNanos > 0 || bytesUsedUntil - nowNanos > 0;
     }
 
+    /** Nanoseconds until a turn would begin. */
+    synchronized long delayNanos(long nowNanos) {
+        return Math.max(0, Math.max(messagesUsedUntil - nowNanos, bytesUsedUntil - nowNanos));
+    }
+
     /** Accounts for a turn that was used for more than was booked, or for less if negative. */
     synchronized void correct(int messages, int bytes) {
         messagesUsedUntil += costNanos(messages, quota.messagesPerSecond());

@@ -32,7 +32,9 @@ public final class GroupFeature {
             ConsumerGroups consumers,
             ProducerGroups producers,
             QueueLocks locks,
-            FilterTable filters) {}
+            FilterTable filters,
+            ConsumeModes modes,
+            RebalanceNotice notice) {}
 
     private final Tables tables;
 
@@ -43,7 +45,7 @@ public final class GroupFeature {
             StatsFeature stats,
             Supplier<List<String>> nameServers,
             Optional<GroupFeature> before) {
-        tables = before.isPresent() ? before.get().tables : open(host, state.journal());
+        tables = before.isPresent() ? before.get().tables : open(host, state.journal(), topics);
 
         var clients =
                 new HeartbeatProcessor(
@@ -56,7 +58,9 @@ public final class GroupFeature {
         var members = new ConsumerListProcessor(consumers(), filters());
         var rebalance =
                 new ServerRebalance(
-                        consumers(), TopicRoutes.ofNameServers(nameServers, host.client()));
+                        consumers(),
+                        modes(),
+                        TopicRoutes.ofNameServers(nameServers, host.client()));
         host.serve(HEART_BEAT, clients::heartbeat, IO, ANY_ROLE);
         host.serve(UNREGISTER_CLIENT, clients::unregister, IO, ANY_ROLE);
         host.serve(GET_CONSUMER_LIST_BY_GROUP, members::list, IO, ANY_ROLE);
@@ -76,18 +80,22 @@ public final class GroupFeature {
         host.onDisconnect(producers()::connectionClosed);
     }
 
-    private static Tables open(FeatureHost host, StateJournal journal) {
+    private static Tables open(FeatureHost host, StateJournal journal, TopicFeature topics) {
         LiveConfig live = host.live();
         Clock clock = host.clock();
         Duration timeout = live.values().duration(BrokerConfigKeys.CHANNEL_EXPIRED_TIMEOUT);
         var configs = GroupConfigs.open(journal, live::autoCreateGroups, clock);
         var notice = new RebalanceNotice(configs, live::notifiesGroupChanges);
+        ConsumeModes modes = journal.open(new ConsumeModes());
+        topics.configs().addDependent(modes);
         return new Tables(
                 configs,
                 new ConsumerGroups(timeout, clock, notice),
                 new ProducerGroups(timeout, clock),
                 new QueueLocks(clock),
-                new FilterTable());
+                new FilterTable(),
+                modes,
+                notice);
     }
 
     public GroupConfigs configs() {
@@ -108,6 +116,15 @@ public final class GroupFeature {
 
     public FilterTable filters() {
         return tables.filters;
+    }
+
+    public ConsumeModes modes() {
+        return tables.modes;
+    }
+
+    /** Makes the members of a group ask for their queues now. */
+    public void rebalance(String group) {
+        tables.notice.onChange(consumers().find(group));
     }
 
     private void expire() {

@@ -10,6 +10,8 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentRequestBody;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentResponseBody;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentResponseBody.Assignment;
+import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
+import io.apogeemq.remoting.protocol.pop.RequestMode;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.server.Reply;
@@ -18,10 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * QUERY_ASSIGNMENT (400): assigns the queues of a topic in the whole cluster to the members of a
- * group, for clients that leave this to the broker. All queues are pulled.
+ * group, for clients that leave this to the broker. A group that is set to pop shares its queues.
  *
  * <p>While the route or the client is unknown the answer has no list and the client keeps its
  * queues, instead of dropping them because this broker or a name server has just started.
@@ -30,9 +33,11 @@ import java.util.TreeSet;
  */
 public final class ServerRebalance {
     private final ConsumerGroups consumers;
+    private final ConsumeModes modes;
     private final TopicRoutes routes;
 
-    public ServerRebalance(ConsumerGroups consumers, TopicRoutes routes) {
+    public ServerRebalance(ConsumerGroups consumers, ConsumeModes modes, TopicRoutes routes) {
+        this.modes = requireNonNull(modes, "modes");
         this.consumers = requireNonNull(consumers, "consumers");
         this.routes = requireNonNull(routes, "routes");
     }
@@ -71,18 +76,48 @@ public final class ServerRebalance {
             return new QueryAssignmentResponseBody(Optional.empty());
         }
         List<MessageQueue> queues = readableQueues(asked.topic(), route.get());
-        List<MessageQueue> share =
-                asked.messageModel() == MessageModel.BROADCASTING
-                        ? queues
-                        : allocation.share(queues, clients.size(), index);
+        if (asked.messageModel() == MessageModel.BROADCASTING) {
+            return assigned(queues, QueryAssignmentResponseBody.PULL);
+        }
+        return modes.find(asked.consumerGroup(), asked.topic())
+                .filter(it -> it.mode() == RequestMode.Mode.POP)
+                .map(it -> popped(queues, allocation, clients.size(), index, it.popShareQueueNum()))
+                .map(share -> assigned(share, QueryAssignmentResponseBody.POP))
+                .orElseGet(
+                        () ->
+                                assigned(
+                                        allocation.share(queues, clients.size(), index),
+                                        QueryAssignmentResponseBody.PULL));
+    }
+
+    /** The client's own share and that of the next {@code others}. Each client gets a queue, however many there are. */
+    private static List<MessageQueue> popped(
+            List<MessageQueue> queues,
+            QueueAllocation allocation,
+            int clients,
+            int index,
+            int others) {
+        if (others <= 0 || others >= clients - 1 || queues.isEmpty()) {
+            return queues.stream()
+                    .map(
+                            it ->
+                                    new MessageQueue(
+                                            it.topic(),
+                                            it.brokerName(),
+                                            PopMessageRequestHeader.ANY_QUEUE))
+                    .distinct()
+                    .toList();
+        }
+        int sharers = Math.min(clients, queues.size());
+        return IntStream.rangeClosed(0, Math.min(others, sharers - 1))
+                .mapToObj(next -> allocation.share(queues, sharers, (index + next) % sharers))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static QueryAssignmentResponseBody assigned(List<MessageQueue> queues, String mode) {
         return new QueryAssignmentResponseBody(
-                Optional.of(
-                        share.stream()
-                                .map(
-                                        queue ->
-                                                new Assignment(
-                                                        queue, QueryAssignmentResponseBody.PULL))
-                                .toList()));
+                Optional.of(queues.stream().map(queue -> new Assignment(queue, mode)).toList()));
     }
 
     /** In the order used by all clients. */

@@ -162,6 +162,12 @@ public final class ConsumerOffsets {
         return position == null ? 0 : position.resets();
     }
 
+    /** Whether the group was reset in the queue, and no consumer has followed yet. */
+    public boolean isResetPending(String group, String topic, int queueId) {
+        QueuePosition position = position(group, topic, queueId);
+        return position != null && position.isResetPending();
+    }
+
     /** The topics with offsets of the group. */
     public SortedSet<String> topicsOf(String group) {
         SortedSet<String> topics = new TreeSet<>();

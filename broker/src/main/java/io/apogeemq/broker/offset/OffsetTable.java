@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,6 +97,22 @@ public final class OffsetTable implements StateTable {
             master.send(new ConsumerOffsetTable(DataVersion.NONE, OffsetRow.byKey(part), Set.of()));
             journal.changeLocally(this, () -> offsets.recorded(part));
         }
+    }
+
+    /**
+     * Appends committed offsets ahead of their batch, in one record with entries that depend on them; false if
+     * the log takes nothing now. Call under the lock of the journal.
+     */
+    public boolean recordWith(List<OffsetRow> rows, StateTable other, List<StateEntry> entries) {
+        boolean isRecorded =
+                journal.record(
+                        other,
+                        Stream.concat(rows.stream().map(OffsetRow::toEntry), entries.stream())
+                                .toList());
+        if (isRecorded) {
+            offsets.recorded(rows);
+        }
+        return isRecorded;
     }
 
     /** Puts an offset into the next batch, though it has not changed. */

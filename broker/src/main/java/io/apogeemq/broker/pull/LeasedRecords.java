@@ -1,12 +1,13 @@
 package io.apogeemq.broker.pull;
 
 import io.apogeemq.store.file.MappedSlice;
-import io.apogeemq.store.read.ReadResult;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledUnsafeDirectByteBuf;
+import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * Log records as the body of an answer: the mapped memory itself, whose leases are released when
@@ -14,15 +15,25 @@ import io.netty.buffer.UnpooledUnsafeDirectByteBuf;
  *
  * <p>Threads: like any buffer; released on the io thread.
  */
-final class LeasedRecords {
+public final class LeasedRecords {
+    private static final int PAGE_BYTES = 4096;
 
     private LeasedRecords() {}
 
     /** Wraps the records in one buffer, which takes over the leases. */
-    static ByteBuf of(ReadResult.Found found) {
-        return found.slices().size() == 1
-                ? new OneSlice(found.slices().get(0))
-                : new ManySlices(found);
+    public static ByteBuf of(List<MappedSlice> slices) {
+        return slices.size() == 1 ? new OneSlice(slices.get(0)) : new ManySlices(slices);
+    }
+
+    /** Loads the pages, so that the io thread does not block when it passes them to the socket. */
+    @SuppressWarnings("ReturnValueIgnored") // touching the page is the point
+    public static void touchPages(List<MappedSlice> slices) {
+        for (MappedSlice slice : slices) {
+            ByteBuffer bytes = slice.buffer();
+            for (int at = 0; at < slice.length(); at += PAGE_BYTES) {
+                bytes.get(at);
+            }
+        }
     }
 
     /** The usual case: contiguous records. */
@@ -42,12 +53,12 @@ final class LeasedRecords {
     }
 
     private static final class ManySlices extends CompositeByteBuf {
-        private final ReadResult.Found found;
+        private final List<MappedSlice> slices;
 
-        ManySlices(ReadResult.Found found) {
-            super(UnpooledByteBufAllocator.DEFAULT, true, Math.max(2, found.slices().size()));
-            this.found = found;
-            for (MappedSlice slice : found.slices()) {
+        ManySlices(List<MappedSlice> slices) {
+            super(UnpooledByteBufAllocator.DEFAULT, true, Math.max(2, slices.size()));
+            this.slices = slices;
+            for (MappedSlice slice : slices) {
                 addComponent(true, Unpooled.wrappedBuffer(slice.buffer()));
             }
         }
@@ -55,7 +66,7 @@ final class LeasedRecords {
         @Override
         protected void deallocate() {
             super.deallocate();
-            found.close();
+            slices.forEach(MappedSlice::close);
         }
     }
 }

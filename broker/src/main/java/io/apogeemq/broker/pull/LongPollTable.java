@@ -2,6 +2,7 @@ package io.apogeemq.broker.pull;
 
 import io.apogeemq.broker.topic.TopicChangeListener;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.dispatch.ArrivalListener;
 import java.time.Duration;
@@ -16,11 +17,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The pulls that wait for a message, by topic and queue. A message wakes only the pulls of its queue whose
  * filter may match it; nothing polls. Pulls that are <em>held</em>, by a pause or a quota, are listed by
- * group instead, and no message wakes them.
+ * group instead, and no message wakes them. The pops of a group wait in one list that all queues of the topic and
+ * of its retry topics {@link #share}; a message wakes one of them.
  *
  * <p>Each pull has a deadline on the io thread of its connection, where it also resumes. Closing
  * the connection removes its pulls.
@@ -51,8 +54,50 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
         void abandon(Pull pull);
     }
 
+    /** A pull as the table sees it. */
+    private record WaitingPull(Pull pull, Continuation continuation, BooleanSupplier hasEnded)
+            implements Waiter {
+        @Override
+        public Reply reply() {
+            return pull.reply();
+        }
+
+        @Override
+        public String group() {
+            return pull.header().consumerGroup();
+        }
+
+        @Override
+        public String topic() {
+            return pull.read().topic();
+        }
+
+        @Override
+        public boolean isOver() {
+            return hasEnded.getAsBoolean();
+        }
+
+        @Override
+        public boolean wants(long queueOffset, long tagsCode) {
+            return queueOffset >= pull.read().queueOffset()
+                    && pull.read().filter().accepts(tagsCode);
+        }
+
+        /** It waits on only if it takes the properties to tell that it does not want what woke it. */
+        @Override
+        public void resume(Duration left) {
+            continuation.resume(
+                    pull, pull.read().filter().readsProperties() ? left : Duration.ZERO);
+        }
+
+        @Override
+        public void abandon() {
+            continuation.abandon(pull);
+        }
+    }
+
     /** The result of {@link #park}. */
-    enum ParkResult {
+    public enum ParkResult {
         PARKED,
         /** Too many pulls are waiting, in total or on this connection. */
         FULL,
@@ -68,6 +113,8 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
     private final ConcurrentHashMap<Connection, Set<ParkedPull>> byConnection =
             new ConcurrentHashMap<>(); // each set is confined to the connection's io thread
     private final ConcurrentHashMap<String, WaitList> heldByGroup = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, List<WaitList>> sharedByTopic =
+            new ConcurrentHashMap<>(); // immutable lists
     private volatile boolean closed;
 
     public LongPollTable(PullConfig config) {
@@ -108,7 +155,10 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
         WaitList list =
                 byTopic.computeIfAbsent(pull.read().topic(), topic -> new TopicWaits())
                         .findOrAdd(pull.read().queueId());
-        return enter(list, pull, longest, continuation, () -> continuation.hasAnswer(pull));
+        return park(
+                list,
+                new WaitingPull(pull, continuation, () -> continuation.hasAnswer(pull)),
+                longest);
     }
 
     /**
@@ -118,18 +168,45 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
      */
     ParkResult hold(
             Pull pull, Duration longest, Continuation continuation, BooleanSupplier isReleased) {
-        WaitList list =
-                heldByGroup.computeIfAbsent(pull.header().consumerGroup(), any -> new WaitList());
-        return enter(list, pull, longest, continuation, isReleased);
+        return hold(new WaitingPull(pull, continuation, isReleased), longest);
     }
 
-    private ParkResult enter(
-            WaitList list,
-            Pull pull,
-            Duration longest,
-            Continuation continuation,
-            BooleanSupplier isOver) {
-        Connection connection = pull.reply().connection();
+    /** The same for any request. */
+    public ParkResult hold(Waiter waiter, Duration longest) {
+        return park(
+                heldByGroup.computeIfAbsent(waiter.group(), any -> new WaitList()),
+                waiter,
+                longest);
+    }
+
+    /** A new list, for messages in any queue of these topics. */
+    public WaitList share(List<String> topics) {
+        WaitList list = new WaitList();
+        for (String topic : topics) {
+            sharedByTopic.merge(
+                    topic,
+                    List.of(list),
+                    (some, more) -> Stream.concat(some.stream(), more.stream()).toList());
+        }
+        return list;
+    }
+
+    /** Gives up a list that {@link #share} has made, and ends its waits. */
+    public void unshare(List<String> topics, WaitList list) {
+        for (String topic : topics) {
+            sharedByTopic.computeIfPresent(
+                    topic,
+                    (name, all) ->
+                            all.equals(List.of(list))
+                                    ? null
+                                    : all.stream().filter(it -> it != list).toList());
+        }
+        onIoThreads(list.takeAll(), this::expire);
+    }
+
+    /** Parks a request in a list until it is woken or the time is over. Call on the connection's io thread. */
+    public ParkResult park(WaitList list, Waiter waiter, Duration longest) {
+        Connection connection = waiter.reply().connection();
         if (closed) {
             return ParkResult.CLOSED;
         }
@@ -139,8 +216,8 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
             parkedCount.decrementAndGet();
             return ParkResult.FULL;
         }
-        pull.reply().markLongPolling();
-        ParkedPull parked = new ParkedPull(pull, list, continuation, isOver);
+        waiter.reply().markLongPolling();
+        ParkedPull parked = new ParkedPull(waiter, list);
         byConnection.computeIfAbsent(connection, any -> new HashSet<>()).add(parked);
         parked.expireBy(
                 connection
@@ -150,7 +227,7 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
         // A message or a reset that came before this pull was listed has woken nobody.
         if (closed) {
             expire(parked);
-        } else if (parked.isOver()) {
+        } else if (waiter.isOver()) {
             onIoThreads(List.of(parked), this::wake);
         } else if (!connection.isOpen()) {
             abandon(parked);
@@ -167,13 +244,33 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
         TopicWaits waits = byTopic.get(topic);
         WaitList list = waits == null ? null : waits.find(queueId);
         if (list != null) {
-            onIoThreads(list.takeWokenBy(queueOffset, tagsCode), this::wake);
+            wakeAll(list.takeWokenBy(topic, queueId, queueOffset, tagsCode));
         }
+        List<WaitList> shared = shared(topic);
+        for (int i = 0; i < shared.size(); i++) {
+            wakeAll(shared.get(i).takeWokenBy(topic, queueId, queueOffset, tagsCode));
+        }
+    }
+
+    /** Wakes a shared list as an arrival would: a queue has messages for it that are not new. */
+    public void wake(WaitList list, String topic, int queueId) {
+        wakeAll(list.takeReadersOf(topic, queueId));
+    }
+
+    private void wakeAll(List<ParkedPull> woken) {
+        if (!woken.isEmpty()) {
+            onIoThreads(woken, this::wake);
+        }
+    }
+
+    private List<WaitList> shared(String topic) {
+        return sharedByTopic.getOrDefault(topic, List.of());
     }
 
     /** Ends the waits of a group in a topic, after its offsets were reset. */
     public void wakeGroup(String group, String topic) {
-        endHolds(group, held -> held.pull().read().topic().equals(topic));
+        endHolds(group, held -> held.waiter().topic().equals(topic));
+        shared(topic).forEach(list -> onIoThreads(list.ofGroup(group), this::expire));
         TopicWaits waits = byTopic.get(topic);
         for (WaitList list : waits == null ? NO_QUEUES : waits.queues) {
             if (list != null) {
@@ -184,7 +281,7 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
 
     /** Ends the holds of a group that have lost their reason, after its settings have changed. */
     void release(String group) {
-        endHolds(group, ParkedPull::isOver);
+        endHolds(group, held -> held.waiter().isOver());
     }
 
     private void endHolds(String group, Predicate<ParkedPull> which) {
@@ -207,22 +304,22 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
 
     /** Ends the wait on the pull's io thread because of a message; the pull may wait again. */
     private void wake(ParkedPull parked) {
-        Duration left = parked.mayWaitOn() ? parked.timeLeft() : Duration.ZERO;
+        Duration left = parked.timeLeft();
         if (leave(parked)) {
-            parked.continuation().resume(parked.pull(), left);
+            parked.waiter().resume(left);
         }
     }
 
     /** Ends the wait on the pull's io thread, for any other reason. */
     private void expire(ParkedPull parked) {
         if (leave(parked)) {
-            parked.continuation().resume(parked.pull(), Duration.ZERO);
+            parked.waiter().resume(Duration.ZERO);
         }
     }
 
     private void abandon(ParkedPull parked) {
         if (leave(parked)) {
-            parked.continuation().abandon(parked.pull());
+            parked.waiter().abandon();
         }
     }
 
@@ -257,10 +354,15 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
 
     @Override
     public void onDeleted(String topic) {
+        resumeAll(shared(topic));
         TopicWaits waits = byTopic.remove(topic);
         if (waits != null) {
             resumeAll(waits);
         }
+    }
+
+    private void resumeAll(List<WaitList> lists) {
+        lists.forEach(list -> onIoThreads(list.takeAll(), this::expire));
     }
 
     private void resumeAll(TopicWaits waits) {
@@ -276,6 +378,7 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
     public void close() {
         closed = true;
         byTopic.values().forEach(this::resumeAll);
+        sharedByTopic.values().forEach(this::resumeAll);
         heldByGroup.keySet().forEach(group -> endHolds(group, any -> true));
     }
 }

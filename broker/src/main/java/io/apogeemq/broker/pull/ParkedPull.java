@@ -4,68 +4,40 @@ import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /**
- * A pull that waits for a message, or is held.
+ * A request that waits for a message, or is held.
  *
  * <pre>
- * WAITING ──arrival──▶ (leaves its queue's list) ──io thread──▶ ENDED: read again
- *    ├──────deadline, on the io thread─────────────────────────▶ ENDED: read again, answer anyway
- *    └──────connection closed, on the io thread────────────────▶ ENDED: answer to nobody
+ * WAITING ──arrival──▶ (leaves its list) ──io thread──────────▶ ENDED: read again
+ *    ├──────deadline, on the io thread────────────────────────▶ ENDED: read again, answer anyway
+ *    └──────connection closed, on the io thread───────────────▶ ENDED: answer to nobody
  * </pre>
  *
  * <p>Threads: the state is confined to the connection's io thread, so the first event wins without
  * a lock.
  */
 final class ParkedPull {
-    private final Pull pull;
+    private final Waiter waiter;
     private final WaitList list;
-    private final LongPollTable.Continuation continuation;
-    private final BooleanSupplier isOver;
     private boolean ended;
     private ScheduledFuture<?> deadline;
 
-    ParkedPull(
-            Pull pull,
-            WaitList list,
-            LongPollTable.Continuation continuation,
-            BooleanSupplier isOver) {
-        this.pull = pull;
+    ParkedPull(Waiter waiter, WaitList list) {
+        this.waiter = waiter;
         this.list = list;
-        this.continuation = continuation;
-        this.isOver = isOver;
     }
 
-    Pull pull() {
-        return pull;
+    Waiter waiter() {
+        return waiter;
     }
 
     WaitList list() {
         return list;
     }
 
-    LongPollTable.Continuation continuation() {
-        return continuation;
-    }
-
     Connection connection() {
-        return pull.reply().connection();
-    }
-
-    /** Whether the reason for its wait has gone. */
-    boolean isOver() {
-        return isOver.getAsBoolean();
-    }
-
-    /** Whether the pull may want this message. */
-    boolean isWokenBy(long queueOffset, long tagsCode) {
-        return queueOffset >= pull.read().queueOffset() && pull.read().filter().accepts(tagsCode);
-    }
-
-    /** Whether only the properties tell if the pull wants the message that wakes it. */
-    boolean mayWaitOn() {
-        return pull.read().filter().readsProperties();
+        return waiter.reply().connection();
     }
 
     void expireBy(ScheduledFuture<?> timer) {

@@ -26,7 +26,7 @@ import io.apogeemq.store.read.EntryFilter;
  *
  * <p>Threads: safe for any thread; does not block. Errors: {@link PullRefused}.
  */
-final class PullChecks {
+public final class PullChecks {
     /** Data of a valid pull, found by the checks. */
     record Admitted(EntryFilter filter, int topicSysFlag, int groupSysFlag) {}
 
@@ -62,6 +62,32 @@ final class PullChecks {
         requireQueue(topic, pull.queueId(), connection); // 8
         EntryFilter filter = filter(pull, group, connection); // 9 to 17
         return new Admitted(filter, topic.topicSysFlag(), group.groupSysFlag());
+    }
+
+    /**
+     * The checks that pops share with pulls.
+     *
+     * @param queueId negative: any
+     * @throws RequestRefused in place of {@link PullRefused}
+     */
+    public TopicConfig admitPop(
+            String group, String topicName, int queueId, Connection connection) {
+        try {
+            requireBrokerAllows(false);
+            TopicConfig topic = requireTopic(topicName);
+            if (queueId >= 0) {
+                requireQueue(topic, queueId, connection);
+            }
+            requireGroup(group);
+            return topic;
+        } catch (PullRefused e) {
+            throw new RequestRefused(e.responseCode(), e.getMessage());
+        }
+    }
+
+    /** The settings of now. */
+    public PullConfig config() {
+        return config;
     }
 
     /**

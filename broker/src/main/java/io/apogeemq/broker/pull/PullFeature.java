@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 /** Gives messages to consumers. */
 public final class PullFeature {
     private final LongPollTable longPolls;
+    private final PullChecks checks;
 
     /** @param slavesRead whether there are slaves that may serve consumers of old messages */
     public PullFeature(
@@ -54,11 +55,17 @@ public final class PullFeature {
                         longPolls,
                         host.coldRead(),
                         slavesRead);
+        checks = pulls.checks();
         host.live().onChange(() -> pulls.change(config.get()));
         stats.addStatusRows(
                 () -> Map.of("apogee.pullsThrottled", String.valueOf(pulls.throttled())));
         host.serve(PULL_MESSAGE, pulls, IO, ANY_ROLE);
         host.serve(LITE_PULL_MESSAGE, pulls, IO, ANY_ROLE);
+    }
+
+    /** Who may read what. */
+    public PullChecks checks() {
+        return checks;
     }
 
     /** The pulls that wait for a message. */

@@ -23,11 +23,9 @@ import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageReads;
-import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -53,7 +51,6 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     private static final Logger log = LoggerFactory.getLogger(PullProcessor.class);
 
     private static final long PUT_OFF_MILLIS = 100;
-    private static final int PAGE_BYTES = 4096;
 
     /** For a pull that did not ask to wait. Tools give up after three seconds. */
     private static final Duration SHORT_HOLD = Duration.ofSeconds(2);
@@ -358,22 +355,11 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     /** Old messages come from the disk here, so a slave may as well read them from its own. */
     private void answerCold(Pull pull, ReadResult.Found found) {
         stats.readCold();
-        touchPages(found);
+        LeasedRecords.touchPages(found.slices());
         SubscriptionGroupConfig group =
                 slavesRead.getAsBoolean() ? groups.findOrNull(pull.header().consumerGroup()) : null;
         long next = group == null ? PullReply.MASTER : group.whichBrokerWhenConsumeSlowly();
         pull.reply().send(PullReply.found(pull, found, next));
-    }
-
-    /** Loads the pages, so that the io thread does not block when it passes them to the socket. */
-    @SuppressWarnings("ReturnValueIgnored") // touching the page is the point
-    private static void touchPages(ReadResult.Found found) {
-        for (MappedSlice slice : found.slices()) {
-            ByteBuffer bytes = slice.buffer();
-            for (int at = 0; at < slice.length(); at += PAGE_BYTES) {
-                bytes.get(at);
-            }
-        }
     }
 
     private void park(Pull pull, ReadResult result, Duration longest) {
@@ -452,6 +438,10 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     public void abandon(Pull pull) {
         // Not sent, but completes the request.
         pull.reply().fail(ResponseCode.PULL_NOT_FOUND, "the connection is closed");
+    }
+
+    PullChecks checks() {
+        return checks;
     }
 
     /** How often a quota has kept messages back. */

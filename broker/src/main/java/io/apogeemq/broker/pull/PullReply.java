@@ -25,7 +25,7 @@ final class PullReply {
         PullMessageResponseHeader header =
                 header(pull, brokerId, found.nextOffset(), found.minOffset(), found.maxOffset());
         return RemotingCommand.response(
-                ResponseCode.SUCCESS, "FOUND", header, LeasedRecords.of(found));
+                ResponseCode.SUCCESS, "FOUND", header, LeasedRecords.of(found.slices()));
     }
 
     /** The answer without messages. */

@@ -6,7 +6,6 @@ import static io.apogeemq.remoting.code.RequestCode.COPY_TABLES;
 import static io.apogeemq.remoting.code.RequestCode.FETCH_STATE;
 import static io.apogeemq.remoting.code.RequestCode.GET_ALL_CONSUMER_OFFSET;
 import static io.apogeemq.remoting.code.RequestCode.GET_ALL_DELAY_OFFSET;
-import static io.apogeemq.remoting.code.RequestCode.GET_ALL_MESSAGE_REQUEST_MODE;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_HA_STATUS;
 import static io.apogeemq.remoting.code.RequestCode.GET_TIMER_METRICS;
 
@@ -93,7 +92,6 @@ public final class FollowerFeature {
         host.serve(GET_ALL_CONSUMER_OFFSET, tables::consumerOffsets, ADMIN, ANY_ROLE);
         host.serve(GET_ALL_DELAY_OFFSET, tables::delayOffsets, ADMIN, ANY_ROLE);
         host.serve(GET_TIMER_METRICS, tables::timerMetrics, ADMIN, ANY_ROLE);
-        host.serve(GET_ALL_MESSAGE_REQUEST_MODE, tables::requestModes, ADMIN, ANY_ROLE);
     }
 
     private Follower newFollower(Optional<Election> election, StoreChanges changes) {

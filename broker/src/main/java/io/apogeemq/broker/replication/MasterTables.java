@@ -31,8 +31,7 @@ import java.util.function.Supplier;
 
 /**
  * Sends the tables of a master to its replicas: FETCH_STATE (30010), for those without the journal COPY_TABLES (30006), and for RocketMQ's slaves
- * GET_ALL_CONSUMER_OFFSET (43), GET_ALL_DELAY_OFFSET (45), GET_TIMER_METRICS (61) and
- * GET_ALL_MESSAGE_REQUEST_MODE (402). A slave answers these, too, so that tools can compare the two.
+ * GET_ALL_CONSUMER_OFFSET (43), GET_ALL_DELAY_OFFSET (45) and GET_TIMER_METRICS (61). A slave answers these, too, so that tools can compare the two.
  *
  * <p>Threads: the admin executor.
  */
@@ -185,18 +184,6 @@ public final class MasterTables {
                         out.beginObject()
                                 .member("dataVersion", DataVersion.NONE)
                                 .name("timingCount")
-                                .beginObject()
-                                .endObject()
-                                .endObject());
-    }
-
-    /** Handles GET_ALL_MESSAGE_REQUEST_MODE: all groups pull. */
-    public void requestModes(RemotingCommand request, Reply reply) {
-        answer(
-                reply,
-                out ->
-                        out.beginObject()
-                                .name("messageRequestModeMap")
                                 .beginObject()
                                 .endObject()
                                 .endObject());

@@ -139,7 +139,8 @@ public final class SendBackProcessor implements RequestProcessor {
                             asked.maxReconsumeTimes());
             Optional<Copy> retry =
                     isDead ? Optional.empty() : retry(message, group, asked.delayLevel());
-            TopicConfig target = retry.isEmpty() ? deadLetterTopic(group) : retryTopic(group);
+            TopicConfig target =
+                    retry.isEmpty() ? Returns.deadLetterTopic(group) : Returns.retryTopic(group);
             if (topics.find(target.topicName()).isEmpty()) {
                 if (!mayBlock) {
                     continueSlowly(request, reply);
@@ -149,7 +150,12 @@ public final class SendBackProcessor implements RequestProcessor {
             }
             AppendReceipt receipt =
                     append(
-                            retry.orElseGet(() -> deadLetter(message, target.topicName())),
+                            retry.orElseGet(
+                                    () ->
+                                            Returns.deadLetter(
+                                                    message,
+                                                    Returns.originTopic(message),
+                                                    target.topicName())),
                             mayBlock);
             count(asked.group(), message, receipt.recordBytes(), retry.isEmpty());
             ackPolicy.acknowledge(receipt.endOffset(), true, reply, AckPolicy.Answers.PLAIN);
@@ -157,7 +163,7 @@ public final class SendBackProcessor implements RequestProcessor {
     }
 
     private void count(String group, SourceRecord message, int recordBytes, boolean isDead) {
-        String origin = originTopic(message);
+        String origin = Returns.originTopic(message);
         String topic = topics.find(origin).isPresent() ? origin : message.topic();
         stats.sentBack(group, topic, recordBytes);
         if (isDead) {
@@ -211,20 +217,6 @@ public final class SendBackProcessor implements RequestProcessor {
                         || offsets.topicsOf(group).contains(topic));
     }
 
-    private static TopicConfig retryTopic(SubscriptionGroupConfig group) {
-        int queues = group.retryQueueNums();
-        return TopicConfig.of(
-                GroupName.retryTopic(group.groupName()),
-                queues,
-                queues,
-                QueuePermission.READ_WRITE);
-    }
-
-    private static TopicConfig deadLetterTopic(SubscriptionGroupConfig group) {
-        return TopicConfig.of(
-                GroupName.deadLetterTopic(group.groupName()), 1, 1, QueuePermission.READ_WRITE);
-    }
-
     /**
      * The next attempt. It comes at once if the properties have no room for a delay. There is none if
      * they can't name the message's topic: the listener would take it for another kind of message.
@@ -254,35 +246,8 @@ public final class SendBackProcessor implements RequestProcessor {
                 .with(PropertyKeys.DELAY, Integer.toString(level));
     }
 
-    private static Copy deadLetter(SourceRecord message, String topic) {
-        return returned(message, topic, 0)
-                .with(PropertyKeys.DLQ_ORIGIN_TOPIC, originTopic(message))
-                .with(PropertyKeys.DLQ_ORIGIN_MESSAGE_ID, originId(message))
-                .trimmedFully();
-    }
-
-    /** A copy without the properties of an earlier delay, and with the first topic and id. */
     private static Copy returned(SourceRecord message, String topic, int queueId) {
-        return Copy.of(message, topic, queueId)
-                .without(PropertyKeys.DELAY, PropertyKeys.REAL_TOPIC, PropertyKeys.REAL_QUEUE_ID)
-                .with(PropertyKeys.RETRY_TOPIC, originTopic(message))
-                .with(PropertyKeys.ORIGIN_MESSAGE_ID, originId(message))
-                .withReconsumeTimes(message.reconsumeTimes() + 1);
-    }
-
-    /** A message that was sent on may still name the origin of its earlier retries. */
-    private static boolean failsFirst(SourceRecord message) {
-        return !TopicName.isRetry(message.topic()) && !TopicName.isDeadLetter(message.topic());
-    }
-
-    private static String originTopic(SourceRecord message) {
-        String first = message.property(PropertyKeys.RETRY_TOPIC);
-        return first.isEmpty() || failsFirst(message) ? message.topic() : first;
-    }
-
-    private static String originId(SourceRecord message) {
-        String first = message.property(PropertyKeys.ORIGIN_MESSAGE_ID);
-        return first.isEmpty() || failsFirst(message) ? message.offsetId() : first;
+        return Returns.copy(message, Returns.originTopic(message), topic, queueId);
     }
 
     private AppendReceipt append(Copy copy, boolean publishNow) {

@@ -63,6 +63,7 @@ public final class StateJournal {
 
     // written under lock
     private volatile Role role = Role.DETACHED;
+    private long oldestLoadedStamp = Long.MAX_VALUE;
     private HostAddress host;
     private IntSupplier maxMessageBytes;
 
@@ -83,7 +84,10 @@ public final class StateJournal {
         locked(
                 () -> {
                     files.add(file);
-                    file.load(fetched.ownLogEnd());
+                    oldestLoadedStamp =
+                            Math.min(
+                                    oldestLoadedStamp,
+                                    file.load(fetched.ownLogEnd(), oldestLoadedStamp));
                     if (file.isChanged()) {
                         file.write(file.snapshot());
                     }
@@ -131,12 +135,25 @@ public final class StateJournal {
                 });
     }
 
-    /** Appends entries that a table has applied already; false if the log takes nothing now. Call from {@link StateTable#tick}. */
+    /** Appends entries that a table, and any other that they name, has applied already; false if the log takes
+     * nothing now. Call under the lock, as from {@link StateTable#tick}.
+     */
     public boolean record(StateTable table, List<StateEntry> entries) {
         long start = store.offsets().max();
         try {
             long end = append(entries);
-            fileOf(table).changedAt(start);
+            files.stream()
+                    .filter(
+                            file ->
+                                    file.table() == table
+                                            || entries.stream()
+                                                    .anyMatch(
+                                                            it ->
+                                                                    it.table()
+                                                                            .equals(
+                                                                                    file.table()
+                                                                                            .name())))
+                    .forEach(file -> file.changedAt(start));
             files.forEach(file -> file.apply(List.of(), start, end));
             return true;
         } catch (RequestRefused e) {
@@ -184,7 +201,10 @@ public final class StateJournal {
         locked(
                 () ->
                         files.stream()
-                                .filter(file -> isWanted.test(file.table()))
+                                .filter(
+                                        file ->
+                                                isWanted.test(file.table())
+                                                        && !file.table().isUnused())
                                 .forEach(
                                         file ->
                                                 byName.put(
@@ -267,7 +287,17 @@ public final class StateJournal {
 
     private void save(Predicate<TableFile> isDue) {
         Map<TableFile, TableFile.Snapshot> due = new LinkedHashMap<>();
-        locked(() -> files.stream().filter(isDue).forEach(file -> due.put(file, file.snapshot())));
+        locked(
+                () -> {
+                    // First files first: a start looks for their records from the stamps of the
+                    // others.
+                    files.stream()
+                            .filter(it -> it.isAbsent() && it.isChanged())
+                            .forEach(file -> due.put(file, file.snapshot()));
+                    files.stream()
+                            .filter(isDue)
+                            .forEach(file -> due.computeIfAbsent(file, TableFile::snapshot));
+                });
         if (due.isEmpty()) {
             return;
         }

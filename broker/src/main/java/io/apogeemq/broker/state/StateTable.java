@@ -36,6 +36,11 @@ public interface StateTable {
         return false;
     }
 
+    /** Whether it has no content and is of a feature that many brokers never use: it gets no file until it has. */
+    default boolean isUnused() {
+        return false;
+    }
+
     /**
      * The file is read and the journal replayed. What is repaired here is on disk before the log grows.
      *

@@ -7,6 +7,7 @@ import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.store.MessageStore;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
@@ -21,7 +22,8 @@ final class TableFile {
     private static final long NONE = Long.MAX_VALUE;
 
     /** The content at one moment; a later one has a higher revision or stamp. */
-    record Snapshot(Consumer<JsonOut> members, long stamp, long revision) implements JsonBody {
+    record Snapshot(Consumer<JsonOut> members, long stamp, long revision, boolean isUnused)
+            implements JsonBody {
         @Override
         public void write(JsonOut out) {
             members.accept(out.beginObject());
@@ -37,6 +39,7 @@ final class TableFile {
     private long appliedBelow;
     private long revision;
     private long firstUnsaved = NONE; // physical offset
+    private volatile boolean isAbsent; // an unused table has no file; written under writeLock
     private volatile long savedRevision; // written under writeLock
     private volatile long savedStamp; // the same
 
@@ -62,15 +65,25 @@ final class TableFile {
      * Reads the file, and replays the rest.
      *
      * @param ownLogEnd a file without a stamp, or with one beyond this offset, counts as written there
+     * @param oldestStamp of the files read so far. None has passed a record of a table that has no file yet
+     * @return where the replay began
      */
-    void load(long ownLogEnd) {
-        long stamp = (table.canBeRebuilt() ? file.loadIfReadable() : file.load()).orElse(NONE);
+    long load(long ownLogEnd, long oldestStamp) {
+        Optional<Long> read = table.canBeRebuilt() ? file.loadIfReadable() : file.load();
+        isAbsent = read.isEmpty() && table.isUnused();
+        long stamp = read.orElse(isAbsent ? Math.min(oldestStamp, ownLogEnd) : NONE);
         savedStamp = Math.min(stamp, ownLogEnd);
-        if (stamp > ownLogEnd || !file.wasNewest()) {
+        if (stamp > ownLogEnd || !(file.wasNewest() || isAbsent)) {
             changed();
         }
         continueAt(savedStamp);
         table.loaded(file.wasNewest());
+        return savedStamp;
+    }
+
+    /** Whether the table has never had content, and so has no file. */
+    boolean isAbsent() {
+        return isAbsent;
     }
 
     /** Takes the snapshot of a master, whose log this broker has up to the stamp. */
@@ -136,7 +149,7 @@ final class TableFile {
     }
 
     Snapshot snapshot() {
-        return new Snapshot(table.snapshot(), appliedBelow, revision);
+        return new Snapshot(table.snapshot(), appliedBelow, revision, table.isUnused());
     }
 
     /** Replaces the file, unless another thread has written a later snapshot. */
@@ -145,7 +158,10 @@ final class TableFile {
         try {
             if (snapshot.revision > savedRevision
                     || snapshot.revision == savedRevision && snapshot.stamp > savedStamp) {
-                file.write(snapshot);
+                if (!isAbsent || !snapshot.isUnused) {
+                    file.write(snapshot);
+                    isAbsent = false;
+                }
                 savedStamp = snapshot.stamp;
                 savedRevision = snapshot.revision;
             }

@@ -251,7 +251,7 @@ class SendAnswersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {9999, RequestCode.POP_MESSAGE})
+    @ValueSource(ints = {9999, RequestCode.PEEK_MESSAGE})
     void saysThatARequestIsNotSupported(int code) {
         Answer answer = broker.call(code, CommandHeader.EMPTY);
 

@@ -1,0 +1,236 @@
+package io.apogeemq.broker.pop;
+
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.LogThrottle;
+import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.store.MessageStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Does for leases what takes time: ends those that are over, records them once a second, and records those of
+ * orderly pops before they are answered.
+ *
+ * <p>Threads: owns {@code pop}, which begins with the first pop and may wait for the disk.
+ */
+final class LeaseKeeper implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
+    private static final String TASK = "pop";
+    private static final long EXPIRY_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long RECORD_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** Copies between two looks at the orderly pops. */
+    private static final int BATCH = 256;
+
+    /** @param then is told whether the leases are in the log */
+    private record Recording(List<PopQueue> queues, Consumer<Boolean> then) {}
+
+    private final FeatureHost host;
+    private final MessageStore store;
+    private final Clock clock;
+    private final PopTopics popped;
+    private final LeaseTable table;
+    private final Redelivery redelivery;
+    private final Predicate<PopTopic> exists;
+    private final LogThrottle failures;
+    private final Queue<Recording> recordings = new ConcurrentLinkedQueue<>();
+
+    private volatile Loop thread; // null until there is work; written under this monitor
+    private boolean isOpen; // guarded by this
+    private volatile boolean isClosed;
+
+    // confined to pop
+    private long expiryDueNanos;
+    private long recordDueNanos;
+
+    /** @param exists whether both its group and its topic do */
+    LeaseKeeper(
+            FeatureHost host,
+            PopTopics popped,
+            LeaseTable table,
+            Redelivery redelivery,
+            Predicate<PopTopic> exists) {
+        this.host = host;
+        this.store = host.store();
+        this.clock = host.clock();
+        this.popped = popped;
+        this.table = table;
+        this.redelivery = redelivery;
+        this.exists = exists;
+        this.failures = new LogThrottle(Duration.ofMinutes(1), clock);
+    }
+
+    /** Call when the journal takes records. */
+    void start() {
+        synchronized (this) {
+            isOpen = true;
+        }
+        popped.onWork(this::wake);
+        if (!popped.all().isEmpty()) {
+            wake();
+        }
+    }
+
+    /** Records queues soon, together with those of other callers, and continues on the thread {@code pop}. */
+    void record(List<PopQueue> queues, Consumer<Boolean> then) {
+        recordings.add(new Recording(queues, then));
+        wake();
+        if (isClosed) {
+            refuseRecordings();
+        }
+    }
+
+    private void wake() {
+        Loop running = thread;
+        if (running != null) {
+            running.wake();
+        } else {
+            begin();
+        }
+    }
+
+    private synchronized void begin() {
+        if (thread == null && isOpen) {
+            expiryDueNanos = clock.nanoTime();
+            recordDueNanos = expiryDueNanos + RECORD_NANOS;
+            thread =
+                    store.failingTasks()
+                            .watching(host.machine())
+                            .loop(
+                                    TASK,
+                                    this::turn,
+                                    e ->
+                                            log.error(
+                                                    "popped messages no longer come again, restart this broker",
+                                                    e));
+            thread.start();
+        }
+    }
+
+    private long turn() {
+        try {
+            recordAsked();
+            long now = clock.nanoTime();
+            if (now - expiryDueNanos >= 0) {
+                expiryDueNanos = now + EXPIRY_NANOS;
+                expire();
+            }
+            if (now - recordDueNanos >= 0) {
+                recordDueNanos = now + RECORD_NANOS;
+                recordAll();
+                store.failingTasks().succeeded(TASK);
+            }
+        } catch (RuntimeException e) { // the next turn tries again
+            store.failingTasks().failed(TASK, e);
+            long suppressed = failures.pass();
+            if (suppressed != LogThrottle.SUPPRESSED) {
+                log.warn(
+                        "leases can't be ended or recorded, will retry suppressed={}",
+                        suppressed,
+                        e);
+            }
+        }
+        long due = popped.leases() > 0 ? expiryDueNanos : recordDueNanos;
+        return Math.max(0, due - clock.nanoTime());
+    }
+
+    private void recordAsked() {
+        if (recordings.isEmpty()) {
+            return;
+        }
+        List<Recording> asked = new ArrayList<>();
+        for (Recording next = recordings.poll(); next != null; next = recordings.poll()) {
+            asked.add(next);
+        }
+        boolean isRecorded = false;
+        try {
+            isRecorded =
+                    table.record(
+                            asked.stream().flatMap(it -> it.queues().stream()).distinct().toList());
+        } finally {
+            for (Recording recording : asked) {
+                recording.then().accept(isRecorded);
+            }
+        }
+    }
+
+    private void expire() {
+        if (store.hasUnconfirmedTail()) {
+            return;
+        }
+        List<PopQueue> copiedFrom = new ArrayList<>();
+        for (PopQueue queue : popped.watched()) {
+            boolean isPulled = popped.isPulled(queue.owner().group(), queue.owner().topic());
+            List<PopQueue.Leased> ending = queue.expire(clock.millis(), isPulled, BATCH);
+            int left = 0;
+            for (PopQueue.Leased lease : ending) {
+                boolean hasLeft = redelivery.sendOn(queue, lease, isPulled);
+                queue.end(lease.offset(), hasLeft);
+                left += hasLeft ? 1 : 0;
+            }
+            if (left > 0) {
+                copiedFrom.add(queue);
+            }
+            if (ending.size() == BATCH && (left > 0 || !isPulled)) {
+                expiryDueNanos = clock.nanoTime();
+                if (isPulled) {
+                    collectRetries(queue.owner());
+                }
+            }
+            recordAsked();
+        }
+        if (!copiedFrom.isEmpty() && expiryDueNanos - clock.nanoTime() > 0) {
+            table.record(copiedFrom); // or a crash would make second copies
+        }
+    }
+
+    private void recordAll() {
+        for (PopTopic topic : popped.all()) {
+            if (!exists.test(topic)) {
+                popped.remove(topic);
+            } else if (popped.isPulled(topic.group(), topic.topic())) {
+                collectRetries(topic);
+            }
+        }
+        List<PopQueue> watched = popped.watched();
+        watched.forEach(PopQueue::restIfIdle); // those that had no change for a second
+        table.record(watched);
+    }
+
+    private void collectRetries(PopTopic topic) {
+        for (PopQueue queue : topic.retryQueues()) {
+            queue.collect(
+                    store.minOffset(queue.topic(), queue.queueId()),
+                    store.maxOffset(queue.topic(), queue.queueId()),
+                    BATCH);
+        }
+    }
+
+    private void refuseRecordings() {
+        for (Recording next = recordings.poll(); next != null; next = recordings.poll()) {
+            next.then().accept(false);
+        }
+    }
+
+    /** Call when no more requests come. */
+    @Override
+    public void close() {
+        synchronized (this) {
+            isOpen = false;
+        }
+        isClosed = true;
+        if (thread != null) {
+            thread.close();
+            refuseRecordings();
+            table.keep(popped.watched());
+        }
+    }
+}

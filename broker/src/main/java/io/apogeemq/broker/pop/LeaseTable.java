@@ -1,0 +1,196 @@
+package io.apogeemq.broker.pop;
+
+import io.apogeemq.broker.offset.OffsetRow;
+import io.apogeemq.broker.offset.OffsetTable;
+import io.apogeemq.broker.state.StateEntry;
+import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.broker.state.StateTable;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.JsonValue;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
+import io.apogeemq.store.MessageReads;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The recorded leases, in the journal and in {@code config/popLeases.json}. A row has the key
+ * {@code topic@group@mark@queueId} and the bytes of a {@link PopQueue}, in the file as Base64. A queue without leases
+ * has no row. Only a master looks into rows, when its term begins.
+ *
+ * <p>Threads: guarded by the lock of the journal.
+ */
+final class LeaseTable implements StateTable {
+    private static final Logger log = LoggerFactory.getLogger(LeaseTable.class);
+    private static final String NAME = "pop-leases";
+    private static final String ROWS = "queues";
+
+    private final StateJournal journal;
+    private final OffsetTable offsets;
+    private final Map<String, byte[]> rows = new TreeMap<>();
+
+    LeaseTable(StateJournal journal, OffsetTable offsets) {
+        this.journal = journal;
+        this.offsets = offsets;
+    }
+
+    /** Builds the queues of a master from the rows. */
+    void restoreInto(PopTopics popped, MessageReads store) {
+        journal.read(() -> new TreeMap<>(rows))
+                .forEach(
+                        (key, row) -> {
+                            Optional<PopQueue> queue = queue(key, popped);
+                            if (queue.isEmpty()) {
+                                journal.changeLocally(this, () -> rows.remove(key));
+                            }
+                            if (queue.isEmpty()
+                                    || !queue.get()
+                                            .restore(
+                                                    row,
+                                                    store.nextOffset(
+                                                            queue.get().topic(),
+                                                            queue.get().queueId()))) {
+                                log.warn(
+                                        "the leases of a queue can't be read: its messages come again from the group's offset queue={}",
+                                        key);
+                            }
+                        });
+    }
+
+    private static Optional<PopQueue> queue(String key, PopTopics popped) {
+        String[] parts = key.split("@", -1);
+        if (parts.length != 4
+                || !parts[2].matches("[012]")
+                || !parts[3].matches("0|[1-9][0-9]{0,4}")) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                popped.findOrAdd(parts[1], parts[0])
+                        .queue(TopicMark.of(Long.parseLong(parts[2])), Integer.parseInt(parts[3])));
+    }
+
+    private static String key(PopQueue queue) {
+        return queue.owner().topic()
+                + '@'
+                + queue.owner().group()
+                + '@'
+                + queue.mark().code()
+                + '@'
+                + queue.queueId();
+    }
+
+    /**
+     * Appends one record with what has changed in these queues, and their committed offsets.
+     *
+     * @return false if the log takes nothing now; the changes still reach the file
+     */
+    boolean record(Collection<PopQueue> queues) {
+        return journal.read(() -> write(queues, true));
+    }
+
+    /** Hands queues over to pulls; no offset gets into the log without the leases below it. */
+    boolean handOver(Collection<PopQueue> queues) {
+        return journal.read(
+                () -> {
+                    queues.forEach(PopQueue::handOver);
+                    return write(queues, true);
+                });
+    }
+
+    /** Takes the last changes of a term, for the file only, like the last commits. */
+    void keep(Collection<PopQueue> queues) {
+        journal.read(() -> write(queues, false));
+    }
+
+    private boolean write(Collection<PopQueue> queues, boolean mayAppend) {
+        List<StateEntry> entries = new ArrayList<>();
+        List<OffsetRow> committed = new ArrayList<>();
+        List<PopQueue> changed = new ArrayList<>();
+        for (PopQueue queue : queues) {
+            Optional<PopQueue.Row> row = queue.takeChange();
+            if (row.isEmpty()) {
+                continue;
+            }
+            var entry = new StateEntry(NAME, key(queue), row.get().bytes());
+            if (!entry.isRemoval()) {
+                var cell = new OffsetRow.Cell(queue.queueId(), row.get().committed(), false);
+                committed.add(new OffsetRow(queue.topic(), queue.owner().group(), List.of(cell)));
+            } else if (!rows.containsKey(entry.key())) {
+                continue; // popped and acknowledged between two records
+            }
+            entries.add(entry);
+            changed.add(queue);
+        }
+        if (entries.isEmpty()) {
+            return true;
+        }
+        boolean isRecorded = mayAppend && offsets.recordWith(committed, this, entries);
+        journal.changeLocally(this, () -> apply(entries, 0));
+        if (mayAppend && !isRecorded) {
+            changed.forEach(PopQueue::keepChange);
+        }
+        return isRecorded;
+    }
+
+    // ---- the journal's side
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public String fileName() {
+        return "popLeases.json";
+    }
+
+    @Override
+    public boolean canBeRebuilt() {
+        return true;
+    }
+
+    @Override
+    public boolean isUnused() {
+        return rows.isEmpty();
+    }
+
+    @Override
+    public void apply(List<StateEntry> entries, long endOffset) {
+        for (StateEntry entry : entries) {
+            if (entry.isRemoval()) {
+                rows.remove(entry.key());
+            } else {
+                rows.put(entry.key(), entry.value());
+            }
+        }
+    }
+
+    @Override
+    public Consumer<JsonOut> snapshot() {
+        Map<String, byte[]> copy = new TreeMap<>(rows);
+        return out -> {
+            out.name(ROWS).beginObject();
+            copy.forEach((key, row) -> out.member(key, Base64.getEncoder().encodeToString(row)));
+            out.endObject();
+        };
+    }
+
+    @Override
+    public void restore(JsonObject snapshot) {
+        Map<String, byte[]> read =
+                snapshot.objectOrEmpty(ROWS)
+                        .toMap(
+                                JsonValue::asString,
+                                it -> Base64.getDecoder().decode(it.asString()));
+        rows.clear();
+        rows.putAll(read);
+    }
+}

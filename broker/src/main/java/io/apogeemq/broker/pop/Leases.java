@@ -1,0 +1,285 @@
+package io.apogeemq.broker.pop;
+
+import io.apogeemq.remoting.transport.Connection;
+import java.util.Arrays;
+import java.util.Objects;
+
+/**
+ * The popped and unacknowledged messages of one queue, sorted by offset, in flat arrays: a pop and an ack allocate
+ * nothing. A removal leaves a gap, which is closed when room is needed. An index is valid until the next {@link #add}.
+ *
+ * <pre>
+ * encoded, each number a zigzag varint
+ *   count, then for each lease: offset, pop time and deadline as differences from the lease before;
+ *   time of the last change - pop time; attempts; state * 2 + (1 if orderly)
+ * </pre>
+ *
+ * <p>Threads: guarded by the monitor of its {@link PopQueue}.
+ */
+final class Leases {
+    static final int NONE = -1;
+
+    /** The order is part of the format. */
+    enum State {
+        /** With a consumer. */
+        OUT,
+        /** A consumer has changed the time, usually to have it again later. */
+        PUT_OFF,
+        /** The same, but no attempt is counted when the time is over. */
+        GIVEN_BACK,
+        /** For the next pop. */
+        READY,
+        /** The time is over, and the message is being copied. */
+        ENDING
+    }
+
+    /** What all leases of one pop have in common; {@code holder} is null unless they are held. */
+    record Grant(
+            long popTime, long deadline, boolean isOrderly, String attemptId, Connection holder) {}
+
+    private static final State[] STATES = State.values();
+    private static final int MIN_CAPACITY = 64;
+
+    // The numbers of one lease
+    private static final int OFFSET = 0;
+    private static final int DEADLINE = 1;
+    private static final int CHANGED_AT = 2;
+    private static final int ATTEMPTS = 3;
+    private static final int NUMBERS = 4;
+
+    private long[] numbers = {};
+    private Grant[] grants = {};
+    private State[] states = {}; // null: a gap
+    private final int[] counts = new int[STATES.length];
+    private int head;
+    private int tail;
+    private int size;
+
+    int size() {
+        return size;
+    }
+
+    int count(State state) {
+        return counts[state.ordinal()];
+    }
+
+    /** Adds a lease behind all others, as {@link State#OUT}, and returns its index. */
+    int add(long offset, Grant grant) {
+        if (tail == states.length) {
+            closeGaps();
+        }
+        int index = tail++;
+        numbers[index * NUMBERS + OFFSET] = offset;
+        numbers[index * NUMBERS + ATTEMPTS] = 0;
+        states[index] = State.OUT;
+        counts[State.OUT.ordinal()]++;
+        size++;
+        grant(index, grant);
+        return index;
+    }
+
+    /** Gives the message to another pop. */
+    void grant(int index, Grant grant) {
+        grants[index] = grant;
+        change(index, State.OUT, grant.popTime(), grant.deadline());
+    }
+
+    void change(int index, State state, long now, long deadline) {
+        numbers[index * NUMBERS + CHANGED_AT] = now;
+        setDeadline(index, deadline);
+        setState(index, state);
+    }
+
+    void remove(int index) {
+        counts[states[index].ordinal()]--;
+        states[index] = null;
+        grants[index] = null;
+        if (--size == 0) {
+            head = 0;
+            tail = 0;
+        }
+        while (head < tail && states[head] == null) {
+            head++;
+        }
+    }
+
+    /** Frees the memory of a queue without leases. */
+    void shrink() {
+        if (size == 0) {
+            numbers = new long[0];
+            grants = new Grant[0];
+            states = new State[0];
+        }
+    }
+
+    /** The index of the lease of a message, or {@link #NONE}. */
+    int find(long offset) {
+        int index = search(offset);
+        return index < tail && offset(index) == offset && states[index] != null ? index : NONE;
+    }
+
+    int first() {
+        return size == 0 ? NONE : head;
+    }
+
+    /** The first lease at or behind an offset, or {@link #NONE}. */
+    int firstFrom(long offset) {
+        return after(search(offset) - 1);
+    }
+
+    /** The lease behind an index, or {@link #NONE}. */
+    int after(int index) {
+        for (int next = Math.max(head, index + 1); next < tail; next++) {
+            if (states[next] != null) {
+                return next;
+            }
+        }
+        return NONE;
+    }
+
+    long offset(int index) {
+        return numbers[index * NUMBERS + OFFSET];
+    }
+
+    Grant grant(int index) {
+        return grants[index];
+    }
+
+    State state(int index) {
+        return states[index];
+    }
+
+    void setState(int index, State state) {
+        counts[states[index].ordinal()]--;
+        counts[state.ordinal()]++;
+        states[index] = state;
+    }
+
+    long deadline(int index) {
+        return numbers[index * NUMBERS + DEADLINE];
+    }
+
+    void setDeadline(int index, long deadline) {
+        numbers[index * NUMBERS + DEADLINE] = deadline;
+    }
+
+    /** Deliveries from this place that were not acknowledged. The record counts those before it was copied here. */
+    int attempts(int index) {
+        return (int) numbers[index * NUMBERS + ATTEMPTS];
+    }
+
+    void countAttempt(int index) {
+        numbers[index * NUMBERS + ATTEMPTS]++;
+    }
+
+    /** Each change makes a receipt with a later time. All of them count, so a change can be repeated. */
+    boolean hasReceipt(int index, long popTime) {
+        return popTime >= grants[index].popTime() && popTime <= changedAt(index);
+    }
+
+    long changedAt(int index) {
+        return numbers[index * NUMBERS + CHANGED_AT];
+    }
+
+    private int search(long offset) {
+        if (head == tail || offset(head) >= offset) {
+            return head; // most acks come in order
+        }
+        int low = head;
+        int high = tail;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (offset(middle) < offset) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    /** Afterwards at least a third is free, so each lease is moved a constant number of times on average. */
+    private void closeGaps() {
+        int capacity = Math.max(MIN_CAPACITY, size * 2);
+        boolean fits =
+                states.length >= Math.max(MIN_CAPACITY, size + size / 2)
+                        && states.length <= capacity * 4;
+        long[] newNumbers = fits ? numbers : new long[capacity * NUMBERS];
+        Grant[] newGrants = fits ? grants : new Grant[capacity];
+        State[] newStates = fits ? states : new State[capacity];
+        int to = 0;
+        for (int from = head; from < tail; from++) {
+            if (states[from] != null) {
+                System.arraycopy(numbers, from * NUMBERS, newNumbers, to * NUMBERS, NUMBERS);
+                newGrants[to] = grants[from];
+                newStates[to++] = states[from];
+            }
+        }
+        Arrays.fill(newGrants, to, newGrants.length, null);
+        numbers = newNumbers;
+        grants = newGrants;
+        states = newStates;
+        head = 0;
+        tail = to;
+    }
+
+    /** Holders are left out: their connections end with this broker. */
+    void write(Varints.Writer out) {
+        out.put(size);
+        long offset = 0;
+        long popTime = 0;
+        long deadline = 0;
+        for (int index = first(); index != NONE; index = after(index)) {
+            Grant grant = grants[index];
+            State state = states[index] == State.ENDING ? State.READY : states[index];
+            out.put(offset(index) - offset)
+                    .put(grant.popTime() - popTime)
+                    .put(deadline(index) - deadline);
+            out.put(changedAt(index) - grant.popTime()).put(attempts(index));
+            out.put(state.ordinal() * 2L + (grant.isOrderly() ? 1 : 0));
+            offset = offset(index);
+            popTime = grant.popTime();
+            deadline = deadline(index);
+        }
+    }
+
+    /**
+     * Takes what {@link #write} has written, into an empty list.
+     *
+     * @param attemptId of the orderly leases
+     * @throws RuntimeException if it is damaged
+     */
+    void read(Varints.Reader in, String attemptId) {
+        long offset = 0;
+        long popTime = 0;
+        long deadline = 0;
+        for (long left = in.next(); left > 0; left--) {
+            long step = in.next();
+            if (step < 0 || (step == 0 && size > 0) || offset + step < 0) {
+                throw new IllegalArgumentException("the leases are not in order");
+            }
+            offset += step;
+            popTime += in.next();
+            deadline += in.next();
+            long changedAt = popTime + in.next();
+            int attempts = Math.toIntExact(in.next());
+            int flags = Math.toIntExact(in.next());
+            boolean isOrderly = flags % 2 == 1;
+            int index =
+                    add(
+                            offset,
+                            new Grant(
+                                    popTime,
+                                    deadline,
+                                    isOrderly,
+                                    isOrderly ? attemptId : "",
+                                    null));
+            change(
+                    index,
+                    STATES[Objects.checkIndex(flags / 2, State.ENDING.ordinal())],
+                    changedAt,
+                    deadline);
+            numbers[index * NUMBERS + ATTEMPTS] = Math.max(0, attempts);
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.apogeemq.broker.pop;
+
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.pop.NotificationRequestHeader;
+import io.apogeemq.remoting.protocol.pop.NotificationResponseHeader;
+import io.apogeemq.remoting.protocol.pop.PollingInfoRequestHeader;
+import io.apogeemq.remoting.protocol.pop.PollingInfoResponseHeader;
+import io.apogeemq.remoting.server.Reply;
+
+/**
+ * Handles NOTIFICATION (200054) and POLLING_INFO (200055), with which proxies watch a topic without taking messages.
+ *
+ * <p>Threads: the io thread.
+ */
+final class NotificationProcessor {
+    private final Poll.Parts parts;
+
+    NotificationProcessor(Poll.Parts parts) {
+        this.parts = parts;
+    }
+
+    /** A filter only decides what wakes it: no message is read. */
+    void notification(RemotingCommand request, Reply reply) {
+        var header = NotificationRequestHeader.read(request.fields());
+        Ask ask =
+                parts.gate()
+                        .ask(
+                                header.consumerGroup(),
+                                header.topic(),
+                                header.queueId(),
+                                header.expType(),
+                                header.exp(),
+                                header.order(),
+                                header.attemptId(),
+                                true);
+        new Notification(parts, ask, header.pollTime(), reply).run(false);
+    }
+
+    void pollingInfo(RemotingCommand request, Reply reply) {
+        var header = PollingInfoRequestHeader.read(request.fields());
+        Ask ask =
+                parts.gate()
+                        .ask(
+                                header.consumerGroup(),
+                                header.topic(),
+                                header.queueId(),
+                                "",
+                                "",
+                                false,
+                                "",
+                                true);
+        parts.gate().admit(ask, reply.connection());
+        PopTopic popped = parts.popped().findOrNull(ask.group(), ask.topic());
+        int waiting =
+                popped == null
+                        ? 0
+                        : popped.waiting()
+                                .count(
+                                        it ->
+                                                it.takesMessage()
+                                                        && it instanceof Poll pop
+                                                        && pop.ask.queueId() == ask.queueId());
+        reply.send(
+                RemotingCommand.response(
+                        ResponseCode.SUCCESS, null, new PollingInfoResponseHeader(waiting)));
+    }
+
+    private static final class Notification extends Poll {
+        Notification(Parts parts, Ask ask, long pollMillis, Reply reply) {
+            super(parts, ask, pollMillis, reply);
+        }
+
+        @Override
+        void look(PopTopic topic, int queues, boolean mayBlock) {
+            if (ask.hasWork(topic, queues, parts.store())) {
+                answer(true, false);
+            } else {
+                await(null, false, mayBlock);
+            }
+        }
+
+        @Override
+        void answerNothing(String why, boolean isFull) {
+            answer(false, isFull);
+        }
+
+        private void answer(boolean hasMessage, boolean isFull) {
+            reply().send(
+                            RemotingCommand.response(
+                                    ResponseCode.SUCCESS,
+                                    null,
+                                    new NotificationResponseHeader(hasMessage, isFull)));
+        }
+    }
+}

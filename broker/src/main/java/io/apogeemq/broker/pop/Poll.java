@@ -1,0 +1,175 @@
+package io.apogeemq.broker.pop;
+
+import io.apogeemq.broker.pull.LongPollTable;
+import io.apogeemq.broker.pull.Waiter;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.store.MessageReads;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A pop or a notification from its arrival to its answer. It looks at the queues, waits in the {@link LongPollTable},
+ * and looks again until its time is over.
+ *
+ * <p>Threads: one at a time; it waits on the io thread of its connection.
+ */
+abstract class Poll implements Waiter {
+    private static final Logger log = LoggerFactory.getLogger(Poll.class);
+
+    /** What all polls use. */
+    record Parts(MessageReads store, PopTopics popped, PopGate gate, Clock clock) {}
+
+    final Parts parts;
+    final Ask ask;
+
+    private final Reply reply;
+    private final long deadlineNanos;
+
+    // of the last look
+    private volatile PopTopic popped;
+    private volatile int queueCount;
+    private volatile boolean isHeld;
+    private volatile boolean isAtLimit;
+
+    Poll(Parts parts, Ask ask, long pollMillis, Reply reply) {
+        this.parts = parts;
+        this.ask = ask;
+        this.reply = reply;
+        long millis =
+                reply.isWanted()
+                        ? Math.max(
+                                0, Math.min(pollMillis, parts.gate.config().maxWait().toMillis()))
+                        : 0;
+        this.deadlineNanos = parts.clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    /** Answers, or calls {@link #await}. Nothing holds the group back. */
+    abstract void look(PopTopic topic, int queues, boolean mayBlock);
+
+    /** @param isFull whether it could not wait because too many do */
+    abstract void answerNothing(String why, boolean isFull);
+
+    /** Looks at the queues; never throws. Everything is checked again each time: it may have changed during a wait. */
+    final void run(boolean mayBlock) {
+        try {
+            queueCount = parts.gate.admit(ask, reply.connection());
+            popped = parts.popped.findOrAdd(ask.group(), ask.topic());
+            PopGate.Hold hold = parts.gate.holdOrNull(ask);
+            if (hold == null) {
+                look(popped, queueCount, mayBlock);
+            } else {
+                await(hold, false, mayBlock);
+            }
+        } catch (RuntimeException e) { // otherwise nobody would answer
+            fail(e);
+        }
+    }
+
+    final void fail(RuntimeException cause) {
+        if (cause instanceof RequestRefused refusal) {
+            reply.fail(refusal.responseCode(), refusal.getMessage());
+        } else {
+            log.error(
+                    "pop failed with an internal error group={} topic={}",
+                    ask.group(),
+                    ask.topic(),
+                    cause);
+            reply.fail(
+                    ResponseCode.SYSTEM_ERROR,
+                    "internal error while reading; the broker's log has the cause");
+        }
+    }
+
+    /**
+     * Waits for a message, or for the end of a hold; answers if the time is over.
+     *
+     * @param isElsewhere whether this is not the io thread
+     */
+    final void await(PopGate.Hold holdOrNull, boolean atLimit, boolean isElsewhere) {
+        if (isElsewhere) {
+            reply.connection().ioThread().execute(() -> await(holdOrNull, atLimit, false));
+            return;
+        }
+        String why = holdOrNull == null ? "NO_MESSAGE_IN_QUEUE" : holdOrNull.why();
+        long left = nanosLeft();
+        if (left <= 0) {
+            answerNothing(why, false);
+            return;
+        }
+        isHeld = holdOrNull != null;
+        isAtLimit = atLimit;
+        LongPollTable table = parts.popped.longPolls();
+        LongPollTable.ParkResult parked =
+                holdOrNull == null
+                        ? table.park(popped.waiting(), this, Duration.ofNanos(left))
+                        : table.hold(this, Duration.ofNanos(Math.min(left, holdOrNull.nanos())));
+        if (parked != LongPollTable.ParkResult.PARKED) {
+            answerNothing(why, parked == LongPollTable.ParkResult.FULL);
+        }
+    }
+
+    final long nanosLeft() {
+        return deadlineNanos - parts.clock.nanoTime();
+    }
+
+    @Override
+    public final Reply reply() {
+        return reply;
+    }
+
+    @Override
+    public final String group() {
+        return ask.group();
+    }
+
+    @Override
+    public final String topic() {
+        return ask.topic();
+    }
+
+    @Override
+    public final boolean isOver() {
+        if (isHeld) {
+            return !isAtLimit && parts.gate.holdOrNull(ask) == null;
+        }
+        return ask.hasWork(popped, queueCount, parts.store)
+                || parts.popped.findOrNull(ask.group(), ask.topic()) != popped;
+    }
+
+    @Override
+    public final boolean reads(String storedTopic, int queueId) {
+        return ask.reads(storedTopic, queueId);
+    }
+
+    @Override
+    public final boolean wants(long queueOffset, long tagsCode) {
+        return ask.filter().accepts(tagsCode);
+    }
+
+    @Override
+    public final void resume(Duration left) {
+        if (reply.connection().isOpen()) {
+            run(false);
+        } else {
+            abandon();
+        }
+    }
+
+    /** It may have been woken just before, for a message that the others have not heard of. */
+    @Override
+    public final void abandon() {
+        reply.fail(
+                ResponseCode.POLLING_TIMEOUT,
+                "the connection is closed"); // not sent, but completes the request
+        for (PopQueue queue : popped.knownQueues()) {
+            if (ask.hasWork(queue, parts.store)) {
+                popped.offer(queue);
+            }
+        }
+    }
+}

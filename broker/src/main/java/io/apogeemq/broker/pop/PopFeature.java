@@ -1,0 +1,209 @@
+package io.apogeemq.broker.pop;
+
+import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
+import static io.apogeemq.broker.feature.Roles.MASTER;
+import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.broker.feature.RunsOn.IO;
+import static io.apogeemq.remoting.code.RequestCode.ACK_MESSAGE;
+import static io.apogeemq.remoting.code.RequestCode.BATCH_ACK_MESSAGE;
+import static io.apogeemq.remoting.code.RequestCode.CHANGE_MESSAGE_INVISIBLETIME;
+import static io.apogeemq.remoting.code.RequestCode.GET_ALL_MESSAGE_REQUEST_MODE;
+import static io.apogeemq.remoting.code.RequestCode.NOTIFICATION;
+import static io.apogeemq.remoting.code.RequestCode.POLLING_INFO;
+import static io.apogeemq.remoting.code.RequestCode.POP_MESSAGE;
+import static io.apogeemq.remoting.code.RequestCode.SET_MESSAGE_REQUEST_MODE;
+
+import io.apogeemq.broker.delay.DelayFeature;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.flow.FlowFeature;
+import io.apogeemq.broker.group.ConsumeModes;
+import io.apogeemq.broker.group.GroupConfigs;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.offset.OffsetFeature;
+import io.apogeemq.broker.pull.PullFeature;
+import io.apogeemq.broker.send.AckPolicy;
+import io.apogeemq.broker.send.SendFeature;
+import io.apogeemq.broker.state.StateFeature;
+import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.broker.stats.BrokerStats;
+import io.apogeemq.broker.stats.StatsFeature;
+import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.broker.topic.TopicFeature;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.pop.RequestMode;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestProcessor;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Leases messages to consumers that pop. A slave only keeps the table. */
+public final class PopFeature {
+    /** A group counts as popping for so long after its last pop. */
+    private static final long ACTIVE_MILLIS = Duration.ofMinutes(2).toMillis();
+
+    /** The features that this one builds on; {@code acks} of a master. */
+    public record Needs(
+            StateFeature state,
+            TopicFeature topics,
+            GroupFeature groups,
+            OffsetFeature offsets,
+            StatsFeature stats,
+            DelayFeature delays,
+            FlowFeature flow,
+            SendFeature sends,
+            PullFeature pulls,
+            Supplier<AckPolicy> acks) {}
+
+    /**
+     * Counts of this term.
+     *
+     * @param leases popped messages that are not acknowledged
+     * @param expired leases that have ended without an acknowledgement
+     * @param timesAtLimit how often a pop found that too many leases are open
+     */
+    public record Counts(long leases, long expired, long timesAtLimit) {}
+
+    private record Serving(
+            PopGate gate,
+            Redelivery redelivery,
+            PopProcessor pops,
+            NotificationProcessor notifications) {}
+
+    private final LeaseTable table;
+    private final PopRetryTopics retries;
+    private final PopTopics popped;
+    private final ConsumeModes modes;
+    private final Clock clock;
+    private final Optional<Serving> serving;
+
+    public PopFeature(FeatureHost host, Needs needs, Optional<PopFeature> before) {
+        StateJournal journal = needs.state.journal();
+        TopicConfigs topics = needs.topics.configs();
+        ConsumerOffsets offsets = needs.offsets.committed();
+        table =
+                before.isPresent()
+                        ? before.get().table
+                        : journal.open(new LeaseTable(journal, needs.offsets.table()));
+        retries = new PopRetryTopics(host.store(), topics, needs.groups.configs(), offsets);
+        popped = new PopTopics(offsets, needs.pulls.longPolls(), retries, needs.groups);
+        modes = needs.groups.modes();
+        clock = host.clock();
+        serving = host.onMaster(() -> lead(host, needs));
+        needs.stats.addStatusRows(this::statusRows);
+
+        var receipts = new ReceiptProcessor(popped, topics, host.store(), clock);
+        var setMode = new ModeProcessor(needs.state, topics, needs.groups, popped, table);
+        Optional<NotificationProcessor> watching = serving.map(Serving::notifications);
+        host.serve(POP_MESSAGE, serving.map(Serving::pops), IO, MASTER);
+        host.serve(ACK_MESSAGE, receipts::acknowledge, IO, MASTER);
+        host.serve(BATCH_ACK_MESSAGE, receipts::acknowledgeAll, IO, MASTER);
+        host.serve(CHANGE_MESSAGE_INVISIBLETIME, receipts::change, IO, MASTER);
+        host.serve(
+                NOTIFICATION, watching.<RequestProcessor>map(it -> it::notification), IO, MASTER);
+        host.serve(POLLING_INFO, watching.<RequestProcessor>map(it -> it::pollingInfo), IO, MASTER);
+        host.serve(SET_MESSAGE_REQUEST_MODE, setMode, ADMIN, MASTER);
+        host.serve(GET_ALL_MESSAGE_REQUEST_MODE, this::showModes, ADMIN, ANY_ROLE);
+    }
+
+    private Serving lead(FeatureHost host, Needs needs) {
+        TopicConfigs topics = needs.topics.configs();
+        GroupConfigs groups = needs.groups.configs();
+        BrokerStats stats = needs.stats.counters();
+        var redelivery =
+                new Redelivery(
+                        host,
+                        needs.delays.deliveries().copier(),
+                        needs.sends.retries(),
+                        topics,
+                        groups,
+                        stats);
+        var keeper =
+                new LeaseKeeper(
+                        host,
+                        popped,
+                        table,
+                        redelivery,
+                        it ->
+                                groups.findOrNull(it.group()) != null
+                                        && topics.find(it.topic()).isPresent());
+        table.restoreInto(popped, host.store());
+        modes.all().all().stream() // their retry topics may have messages left
+                .filter(it -> it.mode() == RequestMode.Mode.PULL)
+                .forEach(it -> popped.findOrAdd(it.consumerGroup(), it.topic()));
+        host.onStart(keeper::start);
+        host.onStop("leases", keeper);
+
+        var gate =
+                new PopGate(host, needs.pulls.checks(), needs.groups, needs.flow.reads(), popped);
+        var parts = new Poll.Parts(host.store(), popped, gate, clock);
+        var pops =
+                new PopProcessor(
+                        host, parts, keeper, needs.acks.get().withinClientPatience(), stats);
+        return new Serving(gate, redelivery, pops, new NotificationProcessor(parts));
+    }
+
+    private void showModes(RemotingCommand request, Reply reply) {
+        reply.send(
+                RemotingCommand.response(
+                        ResponseCode.SUCCESS, null, CommandHeader.EMPTY, modes.all().toJson()));
+    }
+
+    public Counts counts() {
+        return serving.map(
+                        it ->
+                                new Counts(
+                                        popped.leases(),
+                                        it.redelivery.expired(),
+                                        it.gate.timesAtLimit()))
+                .orElse(new Counts(0, 0, 0));
+    }
+
+    private Map<String, String> statusRows() {
+        Counts now = counts();
+        return Map.of(
+                "apogee.popLeases", Long.toString(now.leases),
+                "apogee.popLeasesExpired", Long.toString(now.expired),
+                "apogee.popsAtLimit", Long.toString(now.timesAtLimit));
+    }
+
+    /** Whether the group is set to pop the topic, or has just done so. The topic may be one of its retry topics. */
+    public boolean isPopping(String group, String storedTopic) {
+        String topic = TopicMark.poppedTopic(group, storedTopic);
+        PopTopic found = popped.findOrNull(group, topic);
+        return modes.is(group, topic, RequestMode.Mode.POP)
+                || (found != null
+                        && !popped.isPulled(group, topic)
+                        && (clock.millis() - found.lastPopMillis() < ACTIVE_MILLIS
+                                || found.knownQueues().stream()
+                                        .anyMatch(it -> it.standing().isPresent())));
+    }
+
+    /** The leases of a group in a queue of a topic, or of one of its retry topics; empty if it has none. */
+    public Optional<PopStanding> standing(String group, String storedTopic, int queueId) {
+        PopTopic found = popped.findOrNull(group, TopicMark.poppedTopic(group, storedTopic));
+        if (found == null) {
+            return Optional.empty();
+        }
+        return Stream.of(TopicMark.values())
+                .filter(mark -> found.storedTopic(mark).equals(storedTopic))
+                .map(mark -> found.queueOrNull(mark, queueId))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .flatMap(PopQueue::standing);
+    }
+
+    /** The POP retry topics that a group has for a topic. */
+    public List<String> retryTopics(String group, String topic) {
+        return retries.of(group, topic);
+    }
+}

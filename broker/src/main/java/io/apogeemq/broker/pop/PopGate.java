@@ -1,0 +1,182 @@
+package io.apogeemq.broker.pop;
+
+import io.apogeemq.broker.config.PopKeys;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.flow.GroupPace;
+import io.apogeemq.broker.flow.ReadQuotas;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.pull.PullChecks;
+import io.apogeemq.broker.pull.PullConfig;
+import io.apogeemq.common.concurrent.LogThrottle;
+import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.remoting.transport.Connection;
+import io.apogeemq.store.MessageReads;
+import java.time.Duration;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether a group may pop a topic, and how much of it now. A pop that is held back waits as if the topic
+ * were empty, so that its consumer neither spins nor backs off.
+ *
+ * <p>Threads: safe for any thread; does not block.
+ */
+final class PopGate {
+    static final long MAX_INVISIBLE_MILLIS = Duration.ofDays(7).toMillis();
+
+    private static final Logger log = LoggerFactory.getLogger(PopGate.class);
+    private static final int MAX_ATTEMPT_ID_CHARS = 256;
+    private static final long RECHECK_NANOS = Duration.ofMillis(100).toNanos();
+
+    /** @param nanos when to look again at the latest */
+    record Hold(String why, long nanos) {}
+
+    private record Limits(int perGroup, int total) {
+        static Limits of(ConfigValues values) {
+            return new Limits(
+                    values.intOf(PopKeys.MAX_POP_LEASES_PER_GROUP),
+                    values.intOf(PopKeys.MAX_POP_LEASES));
+        }
+    }
+
+    private final MessageReads store;
+    private final PullChecks checks;
+    private final GroupFeature groups;
+    private final ReadQuotas quotas;
+    private final PopTopics popped;
+    private final LogThrottle warnings;
+    private final LongAdder atLimit = new LongAdder();
+    private volatile Limits limits; // written by: admin
+
+    PopGate(
+            FeatureHost host,
+            PullChecks checks,
+            GroupFeature groups,
+            ReadQuotas quotas,
+            PopTopics popped) {
+        this.store = host.store();
+        this.checks = checks;
+        this.groups = groups;
+        this.quotas = quotas;
+        this.popped = popped;
+        this.warnings = new LogThrottle(Duration.ofMinutes(1), host.clock());
+        this.limits = Limits.of(host.live().values());
+        host.live().onChange(() -> limits = Limits.of(host.live().values()));
+    }
+
+    /** @throws RequestRefused if the filter or the id is invalid */
+    Ask ask(
+            String group,
+            String topic,
+            int queueId,
+            String expType,
+            String exp,
+            boolean isOrderly,
+            String attemptId,
+            boolean startsAtFirst) {
+        if (attemptId.length() > MAX_ATTEMPT_ID_CHARS) {
+            throw invalid(
+                    "attemptId has "
+                            + attemptId.length()
+                            + " characters; the limit is "
+                            + MAX_ATTEMPT_ID_CHARS);
+        }
+        return new Ask(
+                group,
+                topic,
+                queueId,
+                groups.filters().filter(expType, exp),
+                isOrderly,
+                isOrderly ? attemptId : "",
+                startsAtFirst);
+    }
+
+    /**
+     * The number of queues of the topic.
+     *
+     * @throws RequestRefused if the group may not pop it
+     */
+    int admit(Ask ask, Connection connection) {
+        if (TopicName.isRetry(ask.topic())
+                && !ask.topic().equals(GroupName.retryTopic(ask.group()))) {
+            throw new RequestRefused(
+                    ResponseCode.NO_PERMISSION,
+                    "retry topic '"
+                            + ask.topic()
+                            + "' can't be popped: retries come with the pops of their own topic");
+        }
+        return checks.admitPop(ask.group(), ask.topic(), ask.queueId(), connection).readQueueNums();
+    }
+
+    /** Why the group gets nothing now; null if nothing holds it back. Hot. */
+    Hold holdOrNull(Ask ask) {
+        if (store.hasUnconfirmedTail()) {
+            return new Hold(
+                    "the other replicas have not confirmed this broker's log yet", RECHECK_NANOS);
+        }
+        if (groups.configs().isReadForbidden(ask.group(), ask.topic())) {
+            return new Hold("the group is paused until 'mqadmin resumeGroup'", Long.MAX_VALUE);
+        }
+        if (popped.isPulled(ask.group(), ask.topic())) {
+            return new Hold(
+                    "the group is set to pull this topic, see 'mqadmin setConsumeMode'",
+                    10 * RECHECK_NANOS);
+        }
+        GroupPace pace = paceOrNull(ask);
+        long delay = pace == null ? 0 : pace.delayNanos();
+        return delay > 0 ? new Hold("the group's quota is used up", delay) : null;
+    }
+
+    GroupPace paceOrNull(Ask ask) {
+        return quotas.paceOrNull(ask.group());
+    }
+
+    /** How many more messages the group may lease. */
+    int room(PopTopic topic) {
+        Limits now = limits;
+        return Math.max(
+                0, Math.min(now.perGroup - topic.leasesOfGroup(), now.total - popped.leases()));
+    }
+
+    /** Call when a pop finds no {@link #room}. */
+    Hold atLimit(PopTopic topic) {
+        atLimit.increment();
+        long suppressed = warnings.pass();
+        if (suppressed != LogThrottle.SUPPRESSED) {
+            log.warn(
+                    "pops wait because too many messages are not acknowledged; see maxPopLeasesPerGroup and maxPopLeases group={} ofGroup={} ofAll={} suppressed={}",
+                    topic.group(),
+                    topic.leasesOfGroup(),
+                    popped.leases(),
+                    suppressed);
+        }
+        return new Hold(
+                "too many popped messages are not acknowledged, see maxPopLeasesPerGroup and maxPopLeases",
+                RECHECK_NANOS);
+    }
+
+    /** How often a pop has found no room. */
+    long timesAtLimit() {
+        return atLimit.sum();
+    }
+
+    PullConfig config() {
+        return checks.config();
+    }
+
+    static void requireInvisibleTime(long millis, long least) {
+        if (millis < least || millis > MAX_INVISIBLE_MILLIS) {
+            throw invalid(
+                    "invisibleTime '" + millis + "' is not between " + least + " ms and 7 days");
+        }
+    }
+
+    static RequestRefused invalid(String problem) {
+        return new RequestRefused(ResponseCode.INVALID_PARAMETER, problem);
+    }
+}

@@ -1,0 +1,243 @@
+package io.apogeemq.broker.pop;
+
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.flow.GroupPace;
+import io.apogeemq.broker.send.AckPolicy;
+import io.apogeemq.broker.stats.BrokerStats;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
+import io.apogeemq.remoting.protocol.pop.PopMessageResponseHeader;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestProcessor;
+import io.apogeemq.store.MessageStore;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * Handles POP_MESSAGE (200050): leases messages of any queue of a topic to whoever asks.
+ *
+ * <p>Nothing is written for a plain pop. An orderly one is answered when its leases are as safe as a message, so that
+ * no other consumer gets the queue after a crash.
+ *
+ * <p>Threads: the io thread; a cold-read thread for old messages; the thread {@code pop} for orderly answers.
+ */
+final class PopProcessor implements RequestProcessor {
+    /** How long a pop that does not wait goes on past messages that its filter does not want. */
+    private static final long SEARCH_NANOS = Duration.ofMillis(500).toNanos();
+
+    /** An answer ends with the message that reaches this size: the rest is better left to other consumers. */
+    private static final int MAX_BYTES = 256 << 10;
+
+    private final Poll.Parts parts;
+    private final LeaseKeeper keeper;
+    private final AckPolicy acks;
+    private final BrokerStats stats;
+    private final MessageStore store;
+    private final Executor coldRead;
+    private final String brokerName;
+
+    PopProcessor(
+            FeatureHost host,
+            Poll.Parts parts,
+            LeaseKeeper keeper,
+            AckPolicy acks,
+            BrokerStats stats) {
+        this.parts = parts;
+        this.keeper = keeper;
+        this.acks = acks;
+        this.stats = stats;
+        this.store = host.store();
+        this.coldRead = host.coldRead();
+        this.brokerName = host.identity().brokerName();
+    }
+
+    @Override
+    public void process(RemotingCommand request, Reply reply) {
+        var header = PopMessageRequestHeader.read(request.fields());
+        if (header.maxMsgNums() < 1 || header.maxMsgNums() > PopMessageRequestHeader.MAX_MESSAGES) {
+            throw PopGate.invalid(
+                    "maxMsgNums '"
+                            + header.maxMsgNums()
+                            + "' is not between 1 and "
+                            + PopMessageRequestHeader.MAX_MESSAGES);
+        }
+        PopGate.requireInvisibleTime(header.invisibleTime(), 1);
+        if (!reply.isWanted()) {
+            throw PopGate.invalid("a one-way pop would lease messages to nobody");
+        }
+        Ask ask =
+                parts.gate()
+                        .ask(
+                                header.consumerGroup(),
+                                header.topic(),
+                                header.queueId(),
+                                header.expType(),
+                                header.exp(),
+                                header.order(),
+                                header.attemptId(),
+                                header.initMode() == PopMessageRequestHeader.FROM_FIRST);
+        new Pop(header, ask, reply).run(false);
+    }
+
+    private final class Pop extends Poll {
+        private final PopMessageRequestHeader header;
+
+        Pop(PopMessageRequestHeader header, Ask ask, Reply reply) {
+            super(PopProcessor.this.parts, ask, header.pollTime(), reply);
+            this.header = header;
+        }
+
+        @Override
+        public boolean takesMessage() {
+            return true;
+        }
+
+        @Override
+        void look(PopTopic topic, int queues, boolean mayBlock) {
+            if (ask.isOrderly()) {
+                acks.requireReplicas();
+            }
+            long now = parts.clock().millis();
+            var records =
+                    new PoppedRecords(
+                            new Leases.Grant(
+                                    now,
+                                    now + header.invisibleTime(),
+                                    ask.isOrderly(),
+                                    ask.attemptId(),
+                                    header.hold() ? reply().connection() : null));
+            GroupPace pace = parts.gate().paceOrNull(ask);
+            int messages =
+                    pace == null ? header.maxMsgNums() : pace.trimMessages(header.maxMsgNums());
+            int bytes = Math.min(MAX_BYTES, parts.gate().config().maxBytes());
+            int room = parts.gate().room(topic);
+            var round =
+                    new Round(
+                            store,
+                            ask,
+                            records,
+                            messages,
+                            pace == null ? bytes : pace.trimBytes(bytes),
+                            room,
+                            mayBlock);
+            try {
+                round.takeFrom(topic, queues, topic.beginPop(now));
+            } catch (RuntimeException e) {
+                if (records.messages() == 0) { // else one bad queue would keep back the others
+                    throw e;
+                }
+            }
+            if (records.messages() > 0) {
+                if (pace != null) {
+                    pace.use(records.messages(), records.bytes());
+                }
+                deliver(records, round.rest(), mayBlock);
+            } else if (round.hasSkippedCold()) {
+                onColdReadThread(() -> run(true), records);
+            } else if (round.hasPassedMessages() && nanosLeft() > -SEARCH_NANOS) {
+                reply().connection()
+                        .ioThread()
+                        .execute(() -> resume(Duration.ZERO)); // others get their turn first
+            } else {
+                await(room == 0 ? parts.gate().atLimit(topic) : null, room == 0, mayBlock);
+            }
+        }
+
+        private void deliver(PoppedRecords records, long rest, boolean mayBlock) {
+            if (records.isCold(store)) {
+                if (!mayBlock) {
+                    onColdReadThread(() -> deliver(records, rest, true), records);
+                    return;
+                }
+                stats.readCold();
+                records.touchPages();
+            }
+            if (ask.isOrderly()) {
+                keeper.record(
+                        records.queues(), isRecorded -> answerOrderly(records, rest, isRecorded));
+            } else {
+                reply().send(found(records, rest));
+            }
+        }
+
+        private void answerOrderly(PoppedRecords records, long rest, boolean isRecorded) {
+            if (!isRecorded) {
+                reply().send(
+                                takenBack(
+                                        records,
+                                        "the log takes nothing now; see 'mqadmin brokerStatus'"));
+                return;
+            }
+            var answers =
+                    new AckPolicy.Answers() {
+                        @Override
+                        public RemotingCommand safe() {
+                            return found(records, rest);
+                        }
+
+                        @Override
+                        public RemotingCommand unsure(int responseCode, String reason) {
+                            return found(
+                                    records,
+                                    rest); // as a message is then, and as locks of queues are
+                        }
+
+                        @Override
+                        public RemotingCommand inDoubt(int responseCode, String reason) {
+                            return takenBack(records, "its record may be lost already");
+                        }
+                    };
+            acks.acknowledge(store.offsets().max(), true, reply(), answers);
+        }
+
+        private RemotingCommand found(PoppedRecords records, long rest) {
+            if (!reply().connection().isOpen()) {
+                return takenBack(records, "the connection is closed");
+            }
+            stats.delivered(ask.group(), ask.topic(), records.messages(), records.bytes());
+            return records.toResponse(brokerName, rest);
+        }
+
+        private RemotingCommand takenBack(PoppedRecords records, String why) {
+            records.takeBack();
+            return RemotingCommand.response(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "nothing was popped, since the order must be recorded first: " + why);
+        }
+
+        private void onColdReadThread(Runnable work, PoppedRecords records) {
+            try {
+                coldRead.execute(
+                        () -> {
+                            try {
+                                work.run();
+                            } catch (RuntimeException e) { // the boundary of the handed-over pop
+                                records.takeBack();
+                                fail(e);
+                            }
+                        });
+            } catch (RejectedExecutionException e) {
+                records.takeBack();
+                reply().fail(
+                                ResponseCode.SYSTEM_BUSY,
+                                "[OVERLOAD]system busy: too many reads wait for the disk, try again later");
+            }
+        }
+
+        @Override
+        void answerNothing(String why, boolean isFull) {
+            stats.missed();
+            reply().send(
+                            RemotingCommand.response(
+                                    isFull
+                                            ? ResponseCode.POLLING_FULL
+                                            : ResponseCode.POLLING_TIMEOUT,
+                                    isFull
+                                            ? "too many requests are waiting for messages, try again later"
+                                            : why,
+                                    PopMessageResponseHeader.NOTHING));
+        }
+    }
+}

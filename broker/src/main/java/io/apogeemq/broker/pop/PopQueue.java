@@ -1,0 +1,511 @@
+package io.apogeemq.broker.pop;
+
+import io.apogeemq.broker.offset.CommitResult;
+import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.pop.Leases.Grant;
+import io.apogeemq.broker.pop.Leases.State;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * One group's place in one queue: the next offset to pop, and the leases below it.
+ *
+ * <p>The group's committed offset is the first message that is not acknowledged. So whatever knows nothing of
+ * leases (a pull, an older slave, a copy job, a lost file) repeats messages and skips none. If somebody else moves
+ * that offset, the leases follow: forwards, those that it passes end; backwards or by a reset, all do. Leases lie
+ * below it only after {@link #handOver}.
+ *
+ * <pre>
+ * OUT ──change──▶ PUT_OFF, GIVEN_BACK          an ack ends any state but ENDING
+ * OUT, PUT_OFF ──time over──▶ ENDING ──▶ copied to a retry topic or the dead letters
+ *                                    └─▶ READY, if orderly or no copy can be made
+ * GIVEN_BACK ──time over──▶ READY ──pop──▶ OUT
+ * </pre>
+ *
+ * <p>Threads: guarded by its monitor, which is not held while messages are read. So an ack in time always counts.
+ */
+final class PopQueue {
+    /** In place of an offset: orderly leases are open, or the queue is closed. */
+    static final long BLOCKED = -2;
+
+    private static final long MAX_HOLD_MILLIS = Duration.ofHours(3).toMillis();
+    private static final int FORMAT = 1;
+
+    /** What a receipt was good for. */
+    enum Validity {
+        /** It held the message. */
+        VALID,
+        /** The message was popped, and has no lease any more. */
+        DONE,
+        /** The message is somebody else's, or nobody's. */
+        STALE
+    }
+
+    /** A message that is leased again, or whose lease ends. */
+    record Leased(long offset, int attempts, long popTime, boolean isOrderly, boolean hasFailed) {}
+
+    /** The queue for the journal: no bytes if the committed offset tells all. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Row(long committed, byte[] bytes) {}
+
+    private final PopTopic owner;
+    private final TopicMark mark;
+    private final String topic;
+    private final int queueId;
+    private final ConsumerOffsets offsets;
+
+    // guarded by this
+    private final Leases leases = new Leases();
+    private long next = ConsumerOffsets.NO_OFFSET;
+    private long committed = ConsumerOffsets.NO_OFFSET; // as this queue has last seen or set it
+    private int resets;
+    private int counted; // leases that the limits know of
+    private long firstDeadline = Long.MAX_VALUE; // none is earlier
+    private boolean isChanged;
+    private boolean isWatched;
+    private boolean isClosed;
+
+    PopQueue(PopTopic owner, TopicMark mark, int queueId, ConsumerOffsets offsets) {
+        this.owner = owner;
+        this.mark = mark;
+        this.topic = owner.storedTopic(mark);
+        this.queueId = queueId;
+        this.offsets = offsets;
+        this.resets = offsets.resets(owner.group(), topic, queueId);
+    }
+
+    PopTopic owner() {
+        return owner;
+    }
+
+    TopicMark mark() {
+        return mark;
+    }
+
+    /** The one that stores the messages. */
+    String topic() {
+        return topic;
+    }
+
+    int queueId() {
+        return queueId;
+    }
+
+    // ---- pops
+
+    /** Where new messages begin: an offset, {@link ConsumerOffsets#NO_OFFSET} or {@link #BLOCKED}. */
+    synchronized long next(boolean isOrderly) {
+        follow();
+        return isClosed || (isOrderly && leases.size() > 0) ? BLOCKED : next;
+    }
+
+    /** Gives a group without an offset its first one. */
+    synchronized void startAt(long offset) {
+        if (next(false) == ConsumerOffsets.NO_OFFSET) {
+            offsets.commit(owner.group(), topic, queueId, offset);
+        }
+    }
+
+    /**
+     * Leases messages that were read from an offset on; false if another pop was faster.
+     *
+     * @param end where the next read begins
+     */
+    synchronized boolean lease(long from, long[] found, int count, long end, Grant grant) {
+        if (next(grant.isOrderly()) != from) {
+            return false;
+        }
+        if (offsets.isResetPending(owner.group(), topic, queueId)
+                && offsets.commit(owner.group(), topic, queueId, from) != CommitResult.STORED) {
+            resets--; // it came while this queue was following it: follow again
+            return false;
+        }
+        for (int i = 0; i < count; i++) {
+            leases.add(found[i], grant);
+        }
+        next = end;
+        firstDeadline = Math.min(firstDeadline, grant.deadline());
+        settle();
+        return true;
+    }
+
+    /** Whether {@link #leaseAgain} would find something. */
+    synchronized boolean hasReturned(boolean isOrderly, String attemptId) {
+        int ready = leases.count(State.READY);
+        return isOrderly
+                ? leases.size() > 0 && (ready == leases.size() || isRepeatOf(attemptId))
+                : ready > 0;
+    }
+
+    /** Whether the open leases are those of an orderly pop whose answer seems to be lost. */
+    synchronized boolean isRepeatOf(String attemptId) {
+        return !attemptId.isEmpty()
+                && leases.size() > leases.count(State.READY)
+                && leases.count(State.ENDING) == 0
+                && attemptId.equals(leases.grant(leases.first()).attemptId());
+    }
+
+    /** Leases the first messages that have returned, no more than {@code span} offsets apart. */
+    synchronized List<Leased> leaseAgain(Grant grant, int max, int span) {
+        follow();
+        List<Leased> taken = new ArrayList<>();
+        if (!hasReturned(grant.isOrderly(), grant.attemptId())) {
+            return taken;
+        }
+        for (int index = leases.first(); index != Leases.NONE; index = leases.after(index)) {
+            boolean isFull =
+                    taken.size() == max
+                            || (!taken.isEmpty()
+                                    && leases.offset(index) - taken.get(0).offset() >= span);
+            if (isFull && grant.isOrderly()) {
+                leases.setState(index, State.READY); // what a repeat leaves out is nobody's
+            } else if (isFull) {
+                break;
+            } else if (grant.isOrderly() || leases.state(index) == State.READY) {
+                leases.grant(index, grant);
+                taken.add(leased(index, false));
+            }
+        }
+        firstDeadline = Math.min(firstDeadline, grant.deadline());
+        settle();
+        return taken;
+    }
+
+    // ---- receipts
+
+    /** Hot. */
+    synchronized Validity acknowledge(long offset, long popTime) {
+        follow();
+        int index = leases.find(offset);
+        Validity validity = validity(index, offset, popTime);
+        if (validity == Validity.VALID) {
+            boolean wasOrderly = leases.grant(index).isOrderly();
+            leases.remove(index);
+            settle();
+            if (wasOrderly && leases.size() == leases.count(State.READY)) {
+                owner.offer(this);
+            }
+        }
+        return validity;
+    }
+
+    /**
+     * Sets another deadline.
+     *
+     * @return the pop time of the new receipt; empty if the old one holds no message
+     */
+    synchronized OptionalLong change(
+            long offset, long popTime, long now, long deadline, boolean isGivenBack) {
+        follow();
+        int index = leases.find(offset);
+        if (validity(index, offset, popTime) != Validity.VALID) {
+            return OptionalLong.empty();
+        }
+        long changedAt = Math.max(now, leases.changedAt(index));
+        // The attempt of a ready message is counted already.
+        boolean isFree = isGivenBack || leases.state(index) == State.READY;
+        State state = !isFree ? State.PUT_OFF : deadline > now ? State.GIVEN_BACK : State.READY;
+        leases.change(index, state, changedAt, deadline);
+        firstDeadline = Math.min(firstDeadline, deadline);
+        settle();
+        if (state == State.READY) {
+            owner.offer(this);
+        }
+        Grant grant = leases.grant(index);
+        return OptionalLong.of(grant.isOrderly() ? grant.popTime() : changedAt);
+    }
+
+    /** Takes back a message that did not leave the broker. */
+    void takeBack(long offset, long popTime) {
+        change(offset, popTime, popTime, popTime, true);
+    }
+
+    private Validity validity(int index, long offset, long popTime) {
+        if (index == Leases.NONE) {
+            return offset < next ? Validity.DONE : Validity.STALE;
+        }
+        return leases.hasReceipt(index, popTime) && leases.state(index) != State.ENDING
+                ? Validity.VALID
+                : Validity.STALE;
+    }
+
+    // ---- the end of leases
+
+    /**
+     * Finds leases whose time is over. The caller must {@link #end} each of them.
+     *
+     * @param isPulled whether nobody pops any more, so that ready messages must leave, too
+     */
+    synchronized List<Leased> expire(long now, boolean isPulled, int max) {
+        follow();
+        if (now < firstDeadline && !(isPulled && leases.count(State.READY) > 0)) {
+            return List.of();
+        }
+        List<Leased> ending = new ArrayList<>();
+        int ready = leases.count(State.READY);
+        firstDeadline = Long.MAX_VALUE;
+        for (int index = leases.first(); index != Leases.NONE; index = leases.after(index)) {
+            if (ending.size() == max) {
+                firstDeadline = now;
+                break;
+            }
+            boolean isReady = leases.state(index) == State.READY;
+            if (isReady ? isPulled : leases.deadline(index) <= now && !renews(index, now)) {
+                expireLease(index, isPulled, ending);
+            } else if (!isReady) {
+                firstDeadline = Math.min(firstDeadline, leases.deadline(index));
+            }
+        }
+        if (leases.count(State.READY) > ready) {
+            owner.offer(this);
+        }
+        return ending;
+    }
+
+    private boolean renews(int index, long now) {
+        Grant grant = leases.grant(index);
+        boolean isHeld =
+                leases.state(index) == State.OUT
+                        && grant.holder() != null
+                        && grant.holder().isOpen()
+                        && now - grant.popTime() < MAX_HOLD_MILLIS;
+        if (isHeld) {
+            leases.setDeadline(index, now + grant.deadline() - grant.popTime());
+            isChanged = true;
+        }
+        return isHeld;
+    }
+
+    /** Of orderly messages only the first can become a dead letter: the others may not have had their turn. */
+    private void expireLease(int index, boolean isPulled, List<Leased> ending) {
+        boolean hasFailed =
+                leases.state(index) == State.OUT || leases.state(index) == State.PUT_OFF;
+        if (hasFailed) {
+            leases.countAttempt(index);
+        }
+        boolean mayLeave =
+                isPulled
+                        || (hasFailed
+                                && (!leases.grant(index).isOrderly() || index == leases.first()));
+        leases.setState(index, mayLeave ? State.ENDING : State.READY);
+        if (mayLeave) {
+            ending.add(leased(index, hasFailed));
+        }
+        isChanged = true;
+    }
+
+    /** @param hasLeft whether the message is copied or gone; if not, it is popped from here again */
+    synchronized void end(long offset, boolean hasLeft) {
+        follow();
+        int index = leases.find(offset);
+        if (index == Leases.NONE || leases.state(index) != State.ENDING) {
+            return; // a reset came between
+        }
+        boolean wasOrderly = leases.grant(index).isOrderly();
+        if (hasLeft) {
+            leases.remove(index);
+        } else {
+            leases.setState(index, State.READY);
+        }
+        settle();
+        if (wasOrderly || !hasLeft) {
+            owner.offer(this);
+        }
+    }
+
+    /**
+     * Lets pulls go on behind all that was popped; open leases stay. Orderly ones end instead and are pulled again,
+     * in order. Call under the lock of the journal, and record the queue before releasing it.
+     */
+    synchronized void handOver() {
+        follow();
+        int first = leases.firstFrom(committed);
+        if (first != Leases.NONE && leases.grant(first).isOrderly()) {
+            endLeases(committed, next);
+            next = committed;
+            settle();
+        } else if (first != Leases.NONE) {
+            commit(next);
+            settle();
+        }
+    }
+
+    /** Makes ready leases of the next messages of a retry topic, for {@link #expire} to move. */
+    synchronized void collect(long begin, long end, int max) {
+        startAt(begin);
+        if (next(false) < 0 || next >= end || leases.size() >= max) {
+            return;
+        }
+        var grant = new Grant(0, 0, false, "", null);
+        for (next = Math.max(next, begin); next < end && leases.size() < max; next++) {
+            leases.setState(leases.add(next, grant), State.READY);
+        }
+        settle();
+    }
+
+    /** The group or the topic is gone. */
+    synchronized void close() {
+        isClosed = true;
+        endLeases(0, Long.MAX_VALUE);
+        noteChange();
+    }
+
+    // ---- the committed offset
+
+    /** Follows what others have done to the committed offset. */
+    private void follow() {
+        int resetsNow = offsets.resets(owner.group(), topic, queueId);
+        long now = offsets.committed(owner.group(), topic, queueId);
+        if (now == committed && resetsNow == resets) {
+            return;
+        }
+        int before = leases.size();
+        if (now < committed || resetsNow != resets) {
+            endLeases(0, Long.MAX_VALUE);
+            next = now;
+        } else {
+            endLeases(committed, now);
+            next = Math.max(next, now);
+        }
+        committed = now;
+        resets = resetsNow;
+        if (leases.size() != before) {
+            noteChange();
+        }
+    }
+
+    private void endLeases(long from, long to) {
+        for (int index = leases.firstFrom(from);
+                index != Leases.NONE && leases.offset(index) < to;
+                index = leases.after(index)) {
+            leases.remove(index);
+        }
+    }
+
+    /** Call after each change: commits up to the first lease. */
+    private void settle() {
+        int first = leases.firstFrom(committed);
+        commit(first == Leases.NONE ? next : leases.offset(first));
+        noteChange();
+    }
+
+    /** If a reset or a pull is faster, the next {@link #follow} finds that. */
+    private void commit(long offset) {
+        if (offset > committed
+                && offsets.commit(owner.group(), topic, queueId, offset) == CommitResult.STORED) {
+            committed = offset;
+        }
+    }
+
+    private void noteChange() {
+        isChanged = true;
+        if (leases.size() != counted) {
+            owner.countLeases(leases.size() - counted);
+            counted = leases.size();
+        }
+        if (!isWatched) {
+            isWatched = true;
+            owner.watch(this);
+        }
+    }
+
+    private Leased leased(int index, boolean hasFailed) {
+        Grant grant = leases.grant(index);
+        return new Leased(
+                leases.offset(index),
+                leases.attempts(index),
+                grant.popTime(),
+                grant.isOrderly(),
+                hasFailed);
+    }
+
+    // ---- the journal
+
+    /** The queue, if it has changed since the last call: format, committed and next offset, attempt id, {@link Leases}. */
+    synchronized Optional<Row> takeChange() {
+        follow();
+        if (!isChanged) {
+            return Optional.empty();
+        }
+        isChanged = false;
+        if (leases.size() == 0) {
+            return Optional.of(new Row(committed, new byte[0]));
+        }
+        var out =
+                new Varints.Writer()
+                        .put(FORMAT)
+                        .put(committed)
+                        .put(next)
+                        .put(leases.grant(leases.first()).attemptId());
+        leases.write(out);
+        return Optional.of(new Row(committed, out.toBytes()));
+    }
+
+    /** The last change did not reach the journal. */
+    synchronized void keepChange() {
+        noteChange();
+    }
+
+    /** Stops being watched if nothing is left to end or to record. */
+    synchronized void restIfIdle() {
+        if (!isChanged && leases.size() == 0) {
+            isWatched = false;
+            leases.shrink();
+            owner.unwatch(this);
+        }
+    }
+
+    /**
+     * Takes a recorded row. If it is damaged or outdated, pops begin at the committed offset.
+     *
+     * @param end of the queue in the store
+     * @return false if it is damaged
+     */
+    synchronized boolean restore(byte[] row, long end) {
+        boolean isIntact = read(new Varints.Reader(row));
+        if (!isIntact || next > end || offsets.isResetPending(owner.group(), topic, queueId)) {
+            endLeases(0, Long.MAX_VALUE);
+            committed = ConsumerOffsets.NO_OFFSET;
+            next = ConsumerOffsets.NO_OFFSET;
+        }
+        firstDeadline = 0;
+        follow();
+        noteChange();
+        return isIntact;
+    }
+
+    private boolean read(Varints.Reader in) {
+        try {
+            if (in.next() != FORMAT) {
+                return false;
+            }
+            committed = in.next();
+            next = in.next();
+            leases.read(in, in.nextText());
+            return committed >= 0 && committed <= next && leases.firstFrom(next) == Leases.NONE;
+        } catch (RuntimeException e) { // whatever the damage, the answer is the same
+            return false;
+        }
+    }
+
+    /** Empty while the committed offset tells all. */
+    synchronized Optional<PopStanding> standing() {
+        follow();
+        if (leases.size() == 0) {
+            return Optional.empty();
+        }
+        int waiting = leases.count(State.PUT_OFF) + leases.count(State.GIVEN_BACK);
+        int returned = leases.count(State.READY);
+        return Optional.of(
+                new PopStanding(
+                        next,
+                        leases.size() - waiting - returned,
+                        waiting,
+                        returned,
+                        leases.offset(leases.first())));
+    }
+}

@@ -1,0 +1,61 @@
+package io.apogeemq.broker.pop;
+
+import io.apogeemq.broker.group.GroupConfigs;
+import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
+import io.apogeemq.store.MessageReads;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Decides whose a POP retry topic is. The older name is ambiguous: {@code %RETRY%a_b_c} may belong to the groups
+ * {@code a}, {@code a_b} or {@code a_b_c}. The first that has an offset in it keeps it; the others use the newer name.
+ *
+ * <p>Threads: safe for any thread; does not block.
+ */
+final class PopRetryTopics {
+    private final MessageReads store;
+    private final TopicConfigs topics;
+    private final GroupConfigs groups;
+    private final ConsumerOffsets offsets;
+
+    PopRetryTopics(
+            MessageReads store, TopicConfigs topics, GroupConfigs groups, ConsumerOffsets offsets) {
+        this.store = store;
+        this.topics = topics;
+        this.groups = groups;
+        this.offsets = offsets;
+    }
+
+    /** The broker writes to the first queue only; administrators may add more. */
+    int queuesToRead(String retryTopic) {
+        TopicConfig config = topics.find(retryTopic).orElse(null);
+        if (config == null) {
+            return store.hasQueue(retryTopic, 0) ? 1 : 0;
+        }
+        return config.isReadable() ? config.readQueueNums() : 0;
+    }
+
+    /** Whether a group may read and write a retry topic with the older name. */
+    boolean isFree(String retryTopic, String group) {
+        return groups.findOrNull(GroupName.ofRetryOrDeadLetterTopic(retryTopic).orElseThrow())
+                        == null
+                && (offsets.committed(group, retryTopic, 0) != ConsumerOffsets.NO_OFFSET
+                        || offsets.groupsOf(retryTopic).isEmpty());
+    }
+
+    /** The existing retry topics of a group for a topic. */
+    List<String> of(String group, String topic) {
+        return Stream.of(TopicMark.RETRY_V1, TopicMark.RETRY_V2)
+                .filter(mark -> topics.find(mark.storedTopic(group, topic)).isPresent())
+                .filter(
+                        mark ->
+                                mark == TopicMark.RETRY_V2
+                                        || isFree(mark.storedTopic(group, topic), group))
+                .map(mark -> mark.storedTopic(group, topic))
+                .toList();
+    }
+}

@@ -1,0 +1,163 @@
+package io.apogeemq.broker.pop;
+
+import io.apogeemq.broker.pull.WaitList;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * One group's POP consumption of one topic: its queues there and in its two retry topics, and its waiting pops.
+ *
+ * <p>Threads: safe for any thread; lookups take no lock.
+ */
+final class PopTopic {
+    private static final PopQueue[] NO_QUEUES = {};
+    private static final int MARKS = TopicMark.values().length;
+
+    private final PopTopics all;
+    private final String group;
+    private final List<String> storedTopics; // by mark
+    private final AtomicInteger leasesOfGroup;
+    private final WaitList waiting;
+    private final AtomicReferenceArray<PopQueue[]> queues =
+            new AtomicReferenceArray<>(MARKS); // grow under this monitor
+    private boolean isClosed; // guarded by this
+    private volatile boolean isV1Foreign;
+    private volatile long lastPopMillis;
+
+    // They only spread the work, so updates may be lost.
+    private int pops;
+    private int firstQueue;
+
+    PopTopic(PopTopics all, String group, String topic, AtomicInteger leasesOfGroup) {
+        this.all = all;
+        this.group = group;
+        this.storedTopics =
+                Stream.of(TopicMark.values()).map(mark -> mark.storedTopic(group, topic)).toList();
+        this.leasesOfGroup = leasesOfGroup;
+        this.waiting = all.longPolls().share(storedTopics);
+        for (int mark = 0; mark < MARKS; mark++) {
+            queues.set(mark, NO_QUEUES);
+        }
+    }
+
+    String group() {
+        return group;
+    }
+
+    /** The one that consumers name. */
+    String topic() {
+        return storedTopic(TopicMark.ORIGINAL);
+    }
+
+    String storedTopic(TopicMark mark) {
+        return storedTopics.get(mark.code());
+    }
+
+    WaitList waiting() {
+        return waiting;
+    }
+
+    /** Null if nothing was popped there. */
+    PopQueue queueOrNull(TopicMark mark, int queueId) {
+        PopQueue[] known = queues.get(mark.code());
+        return queueId >= 0 && queueId < known.length ? known[queueId] : null;
+    }
+
+    PopQueue queue(TopicMark mark, int queueId) {
+        PopQueue found = queueOrNull(mark, queueId);
+        return found != null ? found : add(mark, queueId);
+    }
+
+    private synchronized PopQueue add(TopicMark mark, int queueId) {
+        PopQueue[] known = queues.get(mark.code());
+        PopQueue[] more = Arrays.copyOf(known, Math.max(known.length, queueId + 1));
+        for (int id = known.length; id < more.length; id++) {
+            more[id] = new PopQueue(this, mark, id, all.offsets());
+            if (isClosed) {
+                more[id].close();
+            }
+        }
+        queues.set(mark.code(), more);
+        return more[queueId];
+    }
+
+    List<PopQueue> knownQueues() {
+        return IntStream.range(0, MARKS).mapToObj(queues::get).flatMap(Stream::of).toList();
+    }
+
+    /** The queues of the retry topics that have, or had, messages. Hot: usually there are none. */
+    List<PopQueue> retryQueues() {
+        int v1 = all.retries().queuesToRead(storedTopic(TopicMark.RETRY_V1));
+        int v2 = all.retries().queuesToRead(storedTopic(TopicMark.RETRY_V2));
+        if (v1 + v2 == 0) {
+            return List.of();
+        }
+        List<PopQueue> found = new ArrayList<>(v1 + v2);
+        for (int queueId = 0; queueId < v1 && ownsV1(); queueId++) {
+            found.add(queue(TopicMark.RETRY_V1, queueId));
+        }
+        for (int queueId = 0; queueId < v2; queueId++) {
+            found.add(queue(TopicMark.RETRY_V2, queueId));
+        }
+        return found;
+    }
+
+    /** See {@link PopRetryTopics#isFree}. */
+    boolean ownsV1() {
+        if (!isV1Foreign && !all.retries().isFree(storedTopic(TopicMark.RETRY_V1), group)) {
+            isV1Foreign = true; // finding that out looks at all groups
+        }
+        return !isV1Foreign;
+    }
+
+    /** Whether this pop serves retries first. Neither they nor new messages can starve the other. */
+    boolean beginPop(long nowMillis) {
+        if (nowMillis != lastPopMillis) {
+            lastPopMillis = nowMillis;
+        }
+        return pops++ % 2 == 0;
+    }
+
+    /** The queue that a pop looks at first: each in turn. */
+    int firstQueue(int queueCount) {
+        return Math.floorMod(firstQueue++, queueCount);
+    }
+
+    long lastPopMillis() {
+        return lastPopMillis;
+    }
+
+    /** Wakes a pop if the queue has something for one. */
+    void offer(PopQueue queue) {
+        all.longPolls().wake(waiting, queue.topic(), queue.queueId());
+    }
+
+    int leasesOfGroup() {
+        return leasesOfGroup.get();
+    }
+
+    void countLeases(int more) {
+        leasesOfGroup.addAndGet(more);
+        all.countLeases(more);
+    }
+
+    void watch(PopQueue queue) {
+        all.watch(queue);
+    }
+
+    void unwatch(PopQueue queue) {
+        all.unwatch(queue);
+    }
+
+    synchronized void close() {
+        isClosed = true;
+        knownQueues().forEach(PopQueue::close);
+        all.longPolls().unshare(storedTopics, waiting);
+    }
+}

@@ -1,0 +1,196 @@
+package io.apogeemq.broker.pop;
+
+import io.apogeemq.broker.pop.PopQueue.Validity;
+import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.pop.AckMessageRequestHeader;
+import io.apogeemq.remoting.protocol.pop.BatchAckBody;
+import io.apogeemq.remoting.protocol.pop.ChangeInvisibleTimeRequestHeader;
+import io.apogeemq.remoting.protocol.pop.ChangeInvisibleTimeResponseHeader;
+import io.apogeemq.remoting.protocol.pop.Receipt;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.store.MessageReads;
+import java.util.BitSet;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Handles ACK_MESSAGE (200051), BATCH_ACK_MESSAGE (200151) and CHANGE_MESSAGE_INVISIBLETIME (200053). A receipt
+ * reaches only leases of the group and topic in the request, and only those of the pop that it came from.
+ *
+ * <p>Threads: the io thread. Hot: writes nothing.
+ */
+final class ReceiptProcessor {
+    /** Bits of one batch: each costs a lookup. */
+    private static final int MAX_BATCH = 65_536;
+
+    private final PopTopics popped;
+    private final TopicConfigs topics;
+    private final MessageReads store;
+    private final Clock clock;
+
+    ReceiptProcessor(PopTopics popped, TopicConfigs topics, MessageReads store, Clock clock) {
+        this.popped = popped;
+        this.topics = topics;
+        this.store = store;
+        this.clock = clock;
+    }
+
+    void acknowledge(RemotingCommand request, Reply reply) {
+        var header = AckMessageRequestHeader.read(request.fields());
+        Receipt receipt = parse(header.extraInfo());
+        String topic = TopicMark.poppedTopic(header.consumerGroup(), header.topic());
+        PopQueue queue =
+                queueOrNull(header.consumerGroup(), topic, receipt.mark(), header.queueId());
+        Validity validity =
+                queue == null
+                        ? Validity.STALE
+                        : queue.acknowledge(header.offset(), receipt.popTime());
+        if (validity != Validity.VALID) {
+            String stored = receipt.mark().storedTopic(header.consumerGroup(), topic);
+            requireMessage(stored, header.queueId(), header.offset());
+            // Without a queue, after a restart, the offset tells whether it is a repeat.
+            boolean isDone =
+                    queue == null
+                            ? header.offset()
+                                    < popped.offsets()
+                                            .committed(
+                                                    header.consumerGroup(),
+                                                    stored,
+                                                    header.queueId())
+                            : validity == Validity.DONE;
+            if (!isDone || receipt.visibleAt() <= clock.millis()) {
+                reply.fail(
+                        header.reportExpired()
+                                ? ResponseCode.RECEIPT_EXPIRED
+                                : ResponseCode.SUCCESS,
+                        expired(header.offset(), stored));
+                return;
+            }
+        }
+        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+    }
+
+    /** Everything is checked before anything is acknowledged. */
+    void acknowledgeAll(RemotingCommand request, Reply reply) {
+        List<BatchAckBody.Acks> batch = BatchAckBody.fromJson(request.bodyBytes()).acks();
+        List<BitSet> bits = batch.stream().map(BatchAckBody.Acks::bitSet).toList();
+        long count = bits.stream().mapToLong(BitSet::cardinality).sum();
+        if (count == 0) {
+            throw new RequestRefused(ResponseCode.NO_MESSAGE, "the batch acknowledges no message");
+        }
+        if (count > MAX_BATCH) {
+            throw PopGate.invalid(
+                    "the batch acknowledges " + count + " messages; the limit is " + MAX_BATCH);
+        }
+        for (int i = 0; i < batch.size(); i++) {
+            BatchAckBody.Acks acks = batch.get(i);
+            String topic = TopicMark.poppedTopic(acks.consumerGroup(), acks.topic());
+            PopQueue queue = queueOrNull(acks.consumerGroup(), topic, acks.mark(), acks.queueId());
+            BitSet set = bits.get(i);
+            for (int bit = set.nextSetBit(0);
+                    queue != null && bit >= 0;
+                    bit = set.nextSetBit(bit + 1)) {
+                queue.acknowledge(acks.startOffset() + bit, acks.popTime());
+            }
+        }
+        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+    }
+
+    void change(RemotingCommand request, Reply reply) {
+        var header = ChangeInvisibleTimeRequestHeader.read(request.fields());
+        PopGate.requireInvisibleTime(header.invisibleTime(), 0);
+        Receipt receipt = parse(header.extraInfo());
+        String topic = TopicMark.poppedTopic(header.consumerGroup(), header.topic());
+        PopQueue queue =
+                queueOrNull(header.consumerGroup(), topic, receipt.mark(), header.queueId());
+        long now = clock.millis();
+        long deadline = now + header.invisibleTime();
+        OptionalLong popTime =
+                queue == null
+                        ? OptionalLong.empty()
+                        : queue.change(
+                                header.offset(),
+                                receipt.popTime(),
+                                now,
+                                deadline,
+                                header.giveBack());
+        if (popTime.isEmpty()) {
+            String stored = receipt.mark().storedTopic(header.consumerGroup(), topic);
+            requireMessage(stored, header.queueId(), header.offset());
+            throw new RequestRefused(
+                    ResponseCode.RECEIPT_EXPIRED, expired(header.offset(), stored));
+        }
+        var changed =
+                new ChangeInvisibleTimeResponseHeader(
+                        popTime.getAsLong(), deadline - popTime.getAsLong(), receipt.reviveQid());
+        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, changed));
+    }
+
+    private static Receipt parse(String text) {
+        try {
+            return Receipt.parse(text);
+        } catch (MqException e) {
+            throw PopGate.invalid(e.getMessage());
+        }
+    }
+
+    private PopQueue queueOrNull(String group, String topic, TopicMark mark, int queueId) {
+        PopTopic found = popped.findOrNull(group, topic);
+        return found == null ? null : found.queueOrNull(mark, queueId);
+    }
+
+    /** The codes are RocketMQ's. */
+    private void requireMessage(String topic, int queueId, long offset) {
+        TopicConfig config =
+                topics.find(topic)
+                        .orElseThrow(
+                                () ->
+                                        new RequestRefused(
+                                                ResponseCode.TOPIC_NOT_EXIST,
+                                                "topic["
+                                                        + topic
+                                                        + "] not exist, apply first please! "));
+        if (queueId < 0 || queueId >= config.readQueueNums()) {
+            throw new RequestRefused(
+                    ResponseCode.MESSAGE_ILLEGAL,
+                    "queueId["
+                            + queueId
+                            + "] is illegal, topic:["
+                            + topic
+                            + "] topicConfig.readQueueNums:["
+                            + config.readQueueNums()
+                            + "]");
+        }
+        long begin = store.minOffset(topic, queueId);
+        long end = store.maxOffset(topic, queueId);
+        if (offset < begin || offset >= end) {
+            throw new RequestRefused(
+                    ResponseCode.NO_MESSAGE,
+                    "offset is illegal, key:"
+                            + topic
+                            + "@"
+                            + queueId
+                            + ", commit:"
+                            + offset
+                            + ", store:"
+                            + begin
+                            + "~"
+                            + end);
+        }
+    }
+
+    private static String expired(long offset, String topic) {
+        return "the receipt no longer holds message "
+                + offset
+                + " of '"
+                + topic
+                + "': it was acknowledged before, or comes again; if processing takes longer, raise the invisible time";
+    }
+}

@@ -1,0 +1,179 @@
+package io.apogeemq.broker.pop;
+
+import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.config.PopKeys;
+import io.apogeemq.broker.copy.Copy;
+import io.apogeemq.broker.copy.MessageCopier;
+import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.group.GroupConfigs;
+import io.apogeemq.broker.group.RetryRules;
+import io.apogeemq.broker.retry.Returns;
+import io.apogeemq.broker.stats.BrokerStats;
+import io.apogeemq.broker.topic.AutoCreate;
+import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.concurrent.LogThrottle;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
+import io.apogeemq.store.MessageReads;
+import io.apogeemq.store.append.AppendReceipt;
+import io.apogeemq.store.read.ReadResult;
+import java.time.Duration;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies a message whose lease is over to a retry topic or to the dead letters. Each message is decided alone, and
+ * one that can't be copied is popped again from where it is: nothing here can hold up other messages.
+ *
+ * <p>Threads: the thread {@code pop}; may wait for the disk.
+ */
+final class Redelivery {
+    private static final Logger log = LoggerFactory.getLogger(Redelivery.class);
+
+    private final MessageReads store;
+    private final LiveConfig live;
+    private final MessageCopier copier;
+    private final RetryRules rules;
+    private final TopicConfigs topics;
+    private final GroupConfigs groups;
+    private final BrokerStats stats;
+    private final LogThrottle failures;
+    private final LongAdder expired = new LongAdder();
+
+    Redelivery(
+            FeatureHost host,
+            MessageCopier copier,
+            RetryRules rules,
+            TopicConfigs topics,
+            GroupConfigs groups,
+            BrokerStats stats) {
+        this.store = host.store();
+        this.live = host.live();
+        this.copier = copier;
+        this.rules = rules;
+        this.topics = topics;
+        this.groups = groups;
+        this.stats = stats;
+        this.failures = new LogThrottle(Duration.ofMinutes(1), host.clock());
+    }
+
+    /** Leases that have ended without an acknowledgement. */
+    long expired() {
+        return expired.sum();
+    }
+
+    /**
+     * Whether the message has left its queue: it is copied, or no longer stored. Never throws.
+     *
+     * @param isPulled whether retries go to the retry topic that the group pulls
+     */
+    boolean sendOn(PopQueue queue, PopQueue.Leased lease, boolean isPulled) {
+        expired.add(lease.hasFailed() ? 1 : 0);
+        try {
+            ReadResult result = store.read(OneMessage.at(queue, lease.offset()));
+            if (!(result instanceof ReadResult.Found found)) {
+                return OneMessage.isGone(result, lease.offset());
+            }
+            try (found) {
+                return OneMessage.isGone(found, lease.offset())
+                        || sendOn(
+                                queue.owner(),
+                                SourceRecord.of(found.slices().get(0)),
+                                lease,
+                                isPulled);
+            }
+        } catch (RuntimeException e) { // the boundary of one message
+            warn(queue.owner(), e.toString());
+            return false;
+        }
+    }
+
+    private boolean sendOn(
+            PopTopic popped, SourceRecord message, PopQueue.Leased lease, boolean isPulled) {
+        SubscriptionGroupConfig group = groups.findOrNull(popped.group());
+        // A topic that is closed may be on its way to another broker, with the offset but not with
+        // later copies.
+        if (group == null
+                || topics.find(popped.topic()).filter(TopicConfig::isReadable).isEmpty()) {
+            return false;
+        }
+        int attempts =
+                (int)
+                        Math.min(
+                                Integer.MAX_VALUE,
+                                (long) message.reconsumeTimes() + lease.attempts());
+        if (lease.hasFailed() && rules.isDead(group, attempts - 1, 0, -1)) {
+            TopicConfig letters = Returns.deadLetterTopic(group);
+            Copy letter = Returns.deadLetter(message, popped.topic(), letters.topicName());
+            boolean isStored = append(popped, letter.withReconsumeTimes(attempts), letters, true);
+            if (isStored) {
+                stats.gaveUp(popped.group(), popped.topic());
+            }
+            return isStored;
+        }
+        if (lease.isOrderly() && !isPulled) {
+            return false;
+        }
+        TopicConfig target = isPulled ? Returns.retryTopic(group) : retryTopic(popped);
+        Copy copy =
+                Returns.copy(message, popped.topic(), target.topicName(), 0)
+                        .withReconsumeTimes(attempts);
+        if (lease.hasFailed() && message.property(PropertyKeys.FIRST_POP_TIME).isEmpty()) {
+            copy = copy.with(PropertyKeys.FIRST_POP_TIME, Long.toString(lease.popTime()));
+        }
+        copy = copy.trimmed();
+        return (isPulled ? copy.fits() : PoppedRecords.hasRoomForReceipt(copy))
+                && target.topicName().length() <= TopicName.MAX_RETRY_LENGTH
+                && append(popped, copy, target, lease.hasFailed());
+    }
+
+    private TopicConfig retryTopic(PopTopic popped) {
+        boolean isV2 =
+                Boolean.parseBoolean(live.values().text(PopKeys.ENABLE_RETRY_TOPIC_V2))
+                        || !popped.ownsV1();
+        PopQueue queue = popped.queue(isV2 ? TopicMark.RETRY_V2 : TopicMark.RETRY_V1, 0);
+        if (topics.find(queue.topic()).isPresent()) {
+            queue.startAt(store.minOffset(queue.topic(), 0));
+        }
+        return TopicConfig.of(queue.topic(), 1, 1, QueuePermission.READ_WRITE);
+    }
+
+    private boolean append(PopTopic popped, Copy copy, TopicConfig target, boolean isCounted) {
+        if (topics.size() >= AutoCreate.MAX_TOPICS && topics.find(target.topicName()).isEmpty()) {
+            warn(popped, "the broker has no room for topic '" + target.topicName() + "'");
+            return false;
+        }
+        if (topics.createIfAbsent(target)) {
+            popped.retryQueues()
+                    .forEach(
+                            queue ->
+                                    queue.startAt(store.minOffset(queue.topic(), queue.queueId())));
+        }
+        AppendReceipt receipt = new AppendReceipt();
+        copier.append(copy, receipt);
+        if (!receipt.isStored()) {
+            warn(popped, receipt.detail());
+        } else if (isCounted) {
+            stats.sentBack(popped.group(), popped.topic(), receipt.recordBytes());
+        }
+        return receipt.isStored();
+    }
+
+    private void warn(PopTopic popped, String why) {
+        long suppressed = failures.pass();
+        if (suppressed != LogThrottle.SUPPRESSED) {
+            log.warn(
+                    "a popped message can't be copied for its retry, and comes again from its queue group={} topic={} why={} suppressed={}",
+                    popped.group(),
+                    popped.topic(),
+                    why,
+                    suppressed);
+        }
+    }
+}

@@ -1,0 +1,280 @@
+package io.apogeemq.broker.pop;
+
+import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.common.message.RecordLayout;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
+import io.apogeemq.store.MessageReads;
+import io.apogeemq.store.file.MappedSlice;
+import io.apogeemq.store.read.ReadRequest;
+import io.apogeemq.store.read.ReadResult;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * One look of a pop at its queues. A queue is read without a lock, and leased only if no other pop has taken the same
+ * messages meanwhile. So a read that waits for the disk holds up nobody.
+ *
+ * <p>Threads: confined to one; on an io thread it leaves out what may be cold.
+ */
+final class Round {
+    /** Of the offsets in one run, which batches of acknowledgements name by bits. */
+    private static final int MAX_SPAN = 1024;
+
+    private final MessageReads store;
+    private final Ask ask;
+    private final PoppedRecords records;
+    private final int maxMessages;
+    private final int maxBytes;
+    private final boolean mayBlock;
+
+    private int maxNew;
+    private long rest;
+    private boolean hasSkippedCold;
+    private boolean hasPassedMessages;
+
+    /** @param maxNew how many more leases the limits allow */
+    Round(
+            MessageReads store,
+            Ask ask,
+            PoppedRecords records,
+            int maxMessages,
+            int maxBytes,
+            int maxNew,
+            boolean mayBlock) {
+        this.store = store;
+        this.ask = ask;
+        this.records = records;
+        this.maxMessages = maxMessages;
+        this.maxBytes = maxBytes;
+        this.maxNew = maxNew;
+        this.mayBlock = mayBlock;
+    }
+
+    /** Messages that are left for other pops. */
+    long rest() {
+        return rest;
+    }
+
+    boolean hasSkippedCold() {
+        return hasSkippedCold;
+    }
+
+    /** Whether it went past unwanted messages, and stopped before the end of their queue. */
+    boolean hasPassedMessages() {
+        return hasPassedMessages;
+    }
+
+    void takeFrom(PopTopic popped, int queueCount, boolean retriesFirst) {
+        if (!ask.attemptId().isEmpty()) {
+            repeatLostAnswer(popped);
+        }
+        if (retriesFirst) {
+            takeRetries(popped);
+        }
+        if (ask.queueId() >= 0) {
+            visit(popped.queue(TopicMark.ORIGINAL, ask.queueId()));
+        } else if (queueCount > 0) {
+            int first = room() > 0 ? popped.firstQueue(queueCount) : 0;
+            for (int i = 0; i < queueCount; i++) {
+                visit(popped.queue(TopicMark.ORIGINAL, (first + i) % queueCount));
+            }
+        }
+        if (!retriesFirst) {
+            takeRetries(popped);
+        }
+    }
+
+    private void repeatLostAnswer(PopTopic popped) {
+        for (PopQueue queue : popped.knownQueues()) {
+            if (room() > 0
+                    && ask.reads(queue.topic(), queue.queueId())
+                    && queue.isRepeatOf(ask.attemptId())) {
+                takeReturned(queue);
+            }
+        }
+    }
+
+    private void takeRetries(PopTopic popped) {
+        List<PopQueue> queues = popped.retryQueues();
+        for (int i = 0; i < queues.size(); i++) {
+            visit(queues.get(i));
+        }
+    }
+
+    /** Also with a full answer: a new group begins in all queues at once, and the next pop must be woken. */
+    private void visit(PopQueue queue) {
+        long next = queue.next(ask.isOrderly());
+        if (next == ConsumerOffsets.NO_OFFSET) {
+            start(queue);
+            next = queue.next(ask.isOrderly());
+        }
+        long end = store.maxOffset(queue.topic(), queue.queueId());
+        boolean hasReturned = queue.hasReturned(ask.isOrderly(), "");
+        if (!hasReturned && (next < 0 || next >= end)) {
+            return;
+        }
+        if (room() > 0 && !records.has(queue)) {
+            if (hasReturned) {
+                takeReturned(queue);
+            } else {
+                takeNew(queue, next);
+            }
+            next = queue.next(ask.isOrderly());
+            hasReturned = queue.hasReturned(ask.isOrderly(), "");
+        }
+        long left = next < 0 ? 0 : Math.max(0, end - next);
+        rest += left;
+        if (records.messages() > 0 && (left > 0 || hasReturned)) {
+            queue.owner().offer(queue);
+        }
+    }
+
+    /** As in RocketMQ: from the last message means from the first one while that is recent. */
+    private void start(PopQueue queue) {
+        long begin = store.minOffset(queue.topic(), queue.queueId());
+        long end = store.maxOffset(queue.topic(), queue.queueId());
+        if (ask.startsAtFirst() || queue.mark() != TopicMark.ORIGINAL || begin >= end) {
+            queue.startAt(begin);
+        } else if (!mayBlock) {
+            hasSkippedCold = true;
+        } else {
+            long first = store.physicalOffset(queue.topic(), queue.queueId(), begin);
+            boolean isYoung =
+                    begin == store.firstOffset(queue.topic(), queue.queueId())
+                            && first != Long.MAX_VALUE
+                            && !store.isCold(first);
+            queue.startAt(isYoung ? begin : end - 1);
+        }
+    }
+
+    private int room() {
+        return records.bytes() < maxBytes ? maxMessages - records.messages() : 0;
+    }
+
+    private void takeNew(PopQueue queue, long first) {
+        int wanted = Math.min(room(), maxNew);
+        for (long from = first; from >= 0 && wanted > 0; from = queue.next(ask.isOrderly())) {
+            var read =
+                    new ReadRequest(
+                            queue.topic(),
+                            queue.queueId(),
+                            from,
+                            wanted,
+                            maxBytes - records.bytes(),
+                            ask.filter());
+            if (isLeftOut(read)) {
+                return;
+            }
+            ReadResult result = store.read(read);
+            if (!(result instanceof ReadResult.Found found)) {
+                pass(queue, from, result);
+                return;
+            }
+            long[] offsets = offsetsOf(found, from);
+            if (offsets.length > 0
+                    && queue.lease(
+                            from, offsets, offsets.length, found.nextOffset(), records.grant())) {
+                records.add(queue, offsets, null, found.slices());
+                maxNew -= offsets.length;
+                return;
+            }
+            found.close();
+            if (offsets.length == 0) {
+                wanted = 1;
+            } else if (queue.next(ask.isOrderly()) == from) {
+                return; // a reset is under way, and wakes the pops
+            }
+        }
+    }
+
+    private boolean isLeftOut(ReadRequest read) {
+        boolean isCold = !mayBlock && store.mayBeCold(read);
+        hasSkippedCold |= isCold;
+        return isCold;
+    }
+
+    /** Goes past messages that the filter does not want, or that have expired. */
+    private void pass(PopQueue queue, long from, ReadResult result) {
+        long to = from;
+        long end = from;
+        if (result instanceof ReadResult.NoMatchUntil none) {
+            to = none.nextOffset();
+            end = none.maxOffset();
+        } else if (result instanceof ReadResult.OutOfRange range) {
+            to = range.minOffset();
+            end = range.maxOffset();
+        }
+        if (to > from) {
+            queue.lease(from, new long[0], 0, to, records.grant());
+            hasPassedMessages |= to < end;
+        }
+    }
+
+    /** Empty if several records don't tell their offsets, as in logs that another broker has renumbered. */
+    private static long[] offsetsOf(ReadResult.Found found, long from) {
+        long[] offsets = new long[found.messages()];
+        if (offsets.length == 1 || found.nextOffset() - from == offsets.length) {
+            for (int i = 0; i < offsets.length; i++) { // without a cache miss for each record
+                offsets[i] = found.nextOffset() - offsets.length + i;
+            }
+            if (found.nextOffset() - from == offsets.length) {
+                return offsets;
+            }
+        }
+        int count = 0;
+        long lowest = from;
+        for (MappedSlice slice : found.slices()) {
+            ByteBuffer log = slice.buffer();
+            for (int at = 0; at < slice.length(); at += log.getInt(at + RecordLayout.TOTAL_SIZE)) {
+                long offset = log.getLong(at + RecordLayout.QUEUE_OFFSET);
+                if (offset < lowest || offset >= found.nextOffset()) {
+                    return offsets.length == 1 ? offsets : new long[0];
+                }
+                offsets[count++] = offset;
+                lowest = offset + 1;
+            }
+        }
+        return offsets;
+    }
+
+    private void takeReturned(PopQueue queue) {
+        long popTime = records.grant().popTime();
+        List<PopQueue.Leased> leased = queue.leaseAgain(records.grant(), room(), MAX_SPAN);
+        List<PopQueue.Leased> taken = new ArrayList<>();
+        List<MappedSlice> slices = new ArrayList<>();
+        int index = 0;
+        try {
+            for (int bytes = records.bytes(); index < leased.size() && bytes < maxBytes; index++) {
+                long offset = leased.get(index).offset();
+                ReadRequest read = OneMessage.at(queue, offset);
+                ReadResult result =
+                        isLeftOut(read)
+                                ? new ReadResult.NothingYet(offset, offset)
+                                : store.read(read);
+                if (OneMessage.isGone(result, offset)) {
+                    if (result instanceof ReadResult.Found other) {
+                        other.close();
+                    }
+                    queue.acknowledge(offset, popTime);
+                } else if (result instanceof ReadResult.Found found) {
+                    taken.add(leased.get(index));
+                    slices.add(found.slices().get(0));
+                    bytes += found.bytes();
+                } else {
+                    break;
+                }
+            }
+        } finally {
+            leased.subList(index, leased.size())
+                    .forEach(it -> queue.takeBack(it.offset(), popTime));
+            if (!taken.isEmpty()) {
+                records.add(
+                        queue,
+                        taken.stream().mapToLong(PopQueue.Leased::offset).toArray(),
+                        taken.stream().mapToInt(PopQueue.Leased::attempts).toArray(),
+                        slices);
+            }
+        }
+    }
+}

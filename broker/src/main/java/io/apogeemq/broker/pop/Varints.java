@@ -1,0 +1,63 @@
+package io.apogeemq.broker.pop;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/** Numbers in as few bytes as they need: zigzag, then seven bits a byte, the lowest first. */
+final class Varints {
+    private Varints() {}
+
+    static final class Writer {
+        private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+
+        Writer put(long number) {
+            long rest = (number << 1) ^ (number >> 63);
+            for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
+                bytes.write((int) (rest & 0x7F) | 0x80);
+            }
+            bytes.write((int) rest);
+            return this;
+        }
+
+        /** Its length, then UTF-8. */
+        Writer put(String text) {
+            byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+            put(utf8.length).bytes.writeBytes(utf8);
+            return this;
+        }
+
+        byte[] toBytes() {
+            return bytes.toByteArray();
+        }
+    }
+
+    /** Throws an unchecked exception at the end of its bytes. */
+    static final class Reader {
+        private final ByteBuffer bytes;
+
+        Reader(byte[] encoded) {
+            bytes = ByteBuffer.wrap(encoded);
+        }
+
+        long next() {
+            long zigzag = 0;
+            byte part;
+            int shift = 0;
+            do {
+                part = bytes.get();
+                zigzag |= (part & 0x7FL) << shift;
+                shift += 7;
+            } while (part < 0);
+            return (zigzag >>> 1) ^ -(zigzag & 1);
+        }
+
+        String nextText() {
+            int length = Math.toIntExact(next());
+            String text =
+                    new String(bytes.array(), bytes.position(), length, StandardCharsets.UTF_8);
+            bytes.position(bytes.position() + length);
+            return text;
+        }
+    }
+}
