@@ -1,5 +1,6 @@
 package io.apogeemq.http;
 
+import io.apogeemq.remoting.tls.TlsStarted;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -164,6 +165,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (!request.uri().startsWith("/")) {
             throw new HttpError(400, "the path of a request must start with '/'");
         }
+        server.checkTls(channel, request.uri());
         checkSize(HttpUtil.getContentLength(request, 0L));
         if (HttpUtil.is100ContinueExpected(request)) {
             channel.writeAndFlush(Exchange.whole(Response.empty(100), new byte[0]));
@@ -194,6 +196,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                         headers,
                         body.toByteArray(),
                         (InetSocketAddress) channel.remoteAddress(),
+                        TlsStarted.isOn(channel),
                         Map.of());
         body = null;
         var exchange =

@@ -1,6 +1,8 @@
 package io.apogeemq.http;
 
 import io.apogeemq.common.concurrent.BoundedExecutor;
+import io.apogeemq.remoting.tls.TlsMode;
+import io.apogeemq.remoting.tls.TlsServer;
 import io.apogeemq.remoting.transport.Channels;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.netty.channel.Channel;
@@ -9,13 +11,15 @@ import io.netty.channel.ChannelInitializer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
 /**
  * Listens on one port, and gives every request to one handler. Until the first connection it starts
- * no thread and loads no class of the codec.
+ * no thread and loads no class of the codec. TLS is as its {@link EventLoops} have it; a request
+ * without the TLS or the certificate that they require gets status 403.
  *
  * <p>Threads: started and closed by one thread. Close it before its {@link EventLoops}.
  */
@@ -25,6 +29,7 @@ public final class HttpServer implements AutoCloseable {
     private final EventLoops loops;
     private final HttpLimits limits;
     private final Handler handler;
+    private final Set<String> probes;
     private final BoundedExecutor handlers;
     private final BoundedExecutor streams;
     private final Semaphore freeConnections;
@@ -37,6 +42,15 @@ public final class HttpServer implements AutoCloseable {
 
     /** Its threads are named after {@code name}. */
     public HttpServer(String name, EventLoops loops, HttpLimits limits, Handler handler) {
+        this(name, loops, limits, handler, Set.of());
+    }
+
+    /**
+     * @param probes paths that are served in plaintext even if TLS is enforced
+     */
+    public HttpServer(
+            String name, EventLoops loops, HttpLimits limits, Handler handler, Set<String> probes) {
+        this.probes = Set.copyOf(probes);
         this.loops = loops;
         this.limits = limits;
         this.handler = handler;
@@ -84,6 +98,11 @@ public final class HttpServer implements AutoCloseable {
         return bound.getPort();
     }
 
+    /** The scheme that works: {@code https} if TLS is enforced, else {@code http}. */
+    public String scheme() {
+        return loops.tls().mode() == TlsMode.ENFORCING ? "https" : "http";
+    }
+
     /** The address on which a started server listens. */
     public InetAddress address() {
         return bound.getAddress();
@@ -119,6 +138,15 @@ public final class HttpServer implements AutoCloseable {
             channel.close();
         } else {
             HttpConnection.attach(this, channel);
+            loops.tls().addTo(channel, TlsServer.Protocol.HTTP);
+        }
+    }
+
+    /** Refuses a request that lacks what TLS requires. */
+    void checkTls(Channel channel, String target) {
+        Optional<String> objection = loops.tls().objection(channel);
+        if (objection.isPresent() && !probes.contains(target)) {
+            throw new HttpError(403, objection.get());
         }
     }
 

@@ -16,6 +16,7 @@ public final class Request {
     private final Map<String, String> headers;
     private final byte[] body;
     private final InetSocketAddress peer;
+    private final boolean isSecure;
     private final Map<String, String> pathParameters;
 
     /** The names of the headers are in lower case. */
@@ -25,12 +26,14 @@ public final class Request {
             Map<String, String> headers,
             byte[] body,
             InetSocketAddress peer,
+            boolean isSecure,
             Map<String, String> pathParameters) {
         this.method = method;
         this.target = target;
         this.headers = headers;
         this.body = body;
         this.peer = peer;
+        this.isSecure = isSecure;
         this.pathParameters = pathParameters;
     }
 
@@ -95,6 +98,11 @@ public final class Request {
         return peer;
     }
 
+    /** Whether it came over TLS. */
+    public boolean isSecure() {
+        return isSecure;
+    }
+
     /** The decoded parts between the slashes of the path. */
     List<String> segments() {
         List<String> segments = new ArrayList<>();
@@ -121,6 +129,6 @@ public final class Request {
     }
 
     Request withPathParameters(Map<String, String> parameters) {
-        return new Request(method, target, headers, body, peer, Map.copyOf(parameters));
+        return new Request(method, target, headers, body, peer, isSecure, Map.copyOf(parameters));
     }
 }

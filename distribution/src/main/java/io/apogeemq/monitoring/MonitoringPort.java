@@ -13,6 +13,7 @@ import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +59,13 @@ public final class MonitoringPort implements AutoCloseable {
                         .get("/metrics", request -> scrapes.response())
                         .get("/healthz", request -> liveness())
                         .get("/readyz", request -> readiness());
-        this.http = new HttpServer("monitoring", loops, HttpLimits.SMALL, routes);
+        this.http =
+                new HttpServer(
+                        "monitoring",
+                        loops,
+                        HttpLimits.SMALL,
+                        routes,
+                        Set.of("/healthz", "/readyz"));
     }
 
     /** Opens the port of these settings, with the default of its key. */
@@ -88,7 +95,7 @@ public final class MonitoringPort implements AutoCloseable {
             return;
         }
         String hostInUrl = host.contains(":") ? '[' + host + ']' : host;
-        url = Optional.of("http://" + hostInUrl + ':' + http.port());
+        url = Optional.of(http.scheme() + "://" + hostInUrl + ':' + http.port());
         log.info("serving metrics and health checks url={}/metrics", url.get());
         if (!new InetSocketAddress(host, 0).getAddress().isLoopbackAddress()) {
             log.warn(

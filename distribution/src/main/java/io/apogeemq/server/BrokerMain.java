@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.commons.cli.Options;
 import org.apache.commons.cli.ParseException;
 import org.slf4j.Logger;
@@ -99,7 +100,7 @@ public final class BrokerMain implements ServerProgram {
                     start.line().hasOption("explain"));
         }
         values.notice().ifPresent(log::warn);
-        EventLoops loops = start.parts().add(ioThreads(values));
+        EventLoops loops = start.parts().add(ioThreads(values, start.warnings()::add));
         MonitoringPort monitoring = start.parts().add(new MonitoringPort(loops, STARTING));
         monitoring.open(values, MetricsKeys.PORT);
         BrokerServer server = start.parts().add(new BrokerServer(config, loops));
@@ -157,11 +158,12 @@ public final class BrokerMain implements ServerProgram {
     }
 
     /** The io threads of a broker. */
-    static EventLoops ioThreads(ConfigValues values) {
-        return new EventLoops(
-                "io",
+    static EventLoops ioThreads(ConfigValues values, Consumer<String> warn) {
+        return IoThreads.start(
                 Math.min(MAX_IO_THREADS, Runtime.getRuntime().availableProcessors()),
-                values.enumOf(BrokerConfigKeys.IO_TRANSPORT, EventLoops.Transport.class));
+                values.enumOf(BrokerConfigKeys.IO_TRANSPORT, EventLoops.Transport.class),
+                values,
+                warn);
     }
 
     /** The line that scripts wait for. */

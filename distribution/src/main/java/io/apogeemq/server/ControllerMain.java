@@ -65,7 +65,14 @@ public final class ControllerMain implements ServerProgram {
             lines.addAll(StartWarnings.withoutEffect(config.values()));
             return lines;
         }
-        EventLoops loops = start.parts().add(new EventLoops("io", 1, EventLoops.Transport.AUTO));
+        EventLoops loops =
+                start.parts()
+                        .add(
+                                IoThreads.start(
+                                        1,
+                                        EventLoops.Transport.AUTO,
+                                        config.values(),
+                                        start.warnings()::add));
         MonitoringPort monitoring =
                 start.parts().add(new MonitoringPort(loops, "reading the Raft log"));
         monitoring.open(config.values(), METRICS_PORT, CONTROLLER_METRICS_PORT);

@@ -65,7 +65,13 @@ public final class NamesrvMain implements ServerProgram {
         int halfOfTheCores = Runtime.getRuntime().availableProcessors() / 2;
         int ioThreads = Math.max(1, Math.min(MAX_IO_THREADS, halfOfTheCores));
         EventLoops loops =
-                start.parts().add(new EventLoops("io", ioThreads, EventLoops.Transport.AUTO));
+                start.parts()
+                        .add(
+                                IoThreads.start(
+                                        ioThreads,
+                                        EventLoops.Transport.AUTO,
+                                        config.values(),
+                                        start.warnings()::add));
         MonitoringPort monitoring = start.parts().add(new MonitoringPort(loops, "starting"));
         monitoring.open(config.values(), NamesrvConfig.METRICS_PORT);
         NamesrvServer server = start.parts().add(new NamesrvServer(config, loops));

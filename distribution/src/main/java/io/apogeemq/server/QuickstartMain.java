@@ -197,7 +197,8 @@ public final class QuickstartMain {
                             directory,
                             usualPortsAreFree ? StandaloneMain.DEFAULT_NAME_SERVER_PORT : 0,
                             values,
-                            Optional.empty());
+                            Optional.empty(),
+                            warning -> err.println("warning: " + warning));
             isStarted = true;
             return server;
         } finally {

@@ -83,7 +83,8 @@ public final class StandaloneMain implements ServerProgram {
                                         start.stateDir(),
                                         nameServerPort,
                                         values,
-                                        Optional.of(start.brokerFile())));
+                                        Optional.of(start.brokerFile()),
+                                        start.warnings()::add));
         List<String> lines = new ArrayList<>();
         start.configFile().ifPresent(path -> lines.add("load config properties file OK, " + path));
         lines.addAll(server.bootLines());

@@ -15,6 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A NameServer and a Broker in this process that share io threads. The broker registers with this
@@ -23,6 +26,8 @@ import java.util.Optional;
  * <p>Threads: started and closed by one thread; owns the io threads.
  */
 public final class StandaloneServer implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(StandaloneServer.class);
+
     private final Parts parts;
     private final String nameServerAddress;
     private final List<String> bootLines;
@@ -50,13 +55,17 @@ public final class StandaloneServer implements AutoCloseable {
      */
     public static StandaloneServer start(
             Path home, int nameServerPort, ConfigValues brokerValues, Optional<Path> file) {
-        return start(home, nameServerPort, brokerValues, file, false);
+        return start(home, nameServerPort, brokerValues, file, false, log::warn);
     }
 
     /** The same, with the port for metrics and health that the broker's settings name. */
     static StandaloneServer startMonitored(
-            Path home, int nameServerPort, ConfigValues brokerValues, Optional<Path> file) {
-        return start(home, nameServerPort, brokerValues, file, true);
+            Path home,
+            int nameServerPort,
+            ConfigValues brokerValues,
+            Optional<Path> file,
+            Consumer<String> warn) {
+        return start(home, nameServerPort, brokerValues, file, true, warn);
     }
 
     private static StandaloneServer start(
@@ -64,7 +73,8 @@ public final class StandaloneServer implements AutoCloseable {
             int nameServerPort,
             ConfigValues brokerValues,
             Optional<Path> file,
-            boolean isMonitored) {
+            boolean isMonitored,
+            Consumer<String> warn) {
         BrokerConfig.of(
                 brokerValues, file, home); // reports invalid settings before anything starts
         NamesrvConfig namesrvConfig =
@@ -80,7 +90,7 @@ public final class StandaloneServer implements AutoCloseable {
         Parts parts = new Parts();
         boolean done = false;
         try {
-            EventLoops loops = parts.add(BrokerMain.ioThreads(brokerValues));
+            EventLoops loops = parts.add(BrokerMain.ioThreads(brokerValues, warn));
             MonitoringPort monitoring = parts.add(new MonitoringPort(loops, BrokerMain.STARTING));
             if (isMonitored) {
                 monitoring.open(brokerValues, MetricsKeys.PORT);

@@ -21,6 +21,7 @@ import io.apogeemq.remoting.server.ConnectionLimit;
 import io.apogeemq.remoting.server.ExporterKeys;
 import io.apogeemq.remoting.server.InFlightLimits;
 import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.tls.TlsKeys;
 import io.apogeemq.remoting.transport.ConnectionOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -162,9 +163,10 @@ public final class NamesrvConfig {
 
     /** All settings of the name server. */
     public static final ConfigSchema SCHEMA =
-            ConfigSchema.builder()
-                    .section("Network")
-                    .add(BIND_ADDRESS, LISTEN_PORT, IDLE_SECONDS)
+            TlsKeys.addTo(
+                            ConfigSchema.builder()
+                                    .section("Network")
+                                    .add(BIND_ADDRESS, LISTEN_PORT, IDLE_SECONDS))
                     .section("Brokers and routes")
                     .add(SCAN_INTERVAL, SUPPORT_ACTING_MASTER, DELETE_TOPICS)
                     .add(ENABLE_ALL_TOPIC_LIST, ENABLE_TOPIC_LIST)
@@ -381,6 +383,7 @@ public final class NamesrvConfig {
     /** Whether tools can't change the key. */
     boolean isBlackListed(String key) {
         return NEVER_CHANGEABLE.contains(key)
+                || TlsKeys.isOne(key)
                 || List.of(values.text(CONFIG_BLACK_LIST).split(";")).contains(key);
     }
 

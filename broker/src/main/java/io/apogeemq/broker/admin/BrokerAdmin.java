@@ -13,6 +13,7 @@ import io.apogeemq.remoting.protocol.admin.GetBrokerConfigResponseHeader;
 import io.apogeemq.remoting.protocol.admin.PropertiesText;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.tls.TlsKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +74,9 @@ public final class BrokerAdmin {
         List<String> blackList =
                 List.of(config.values().text(BrokerConfigKeys.CONFIG_BLACK_LIST).split("[;\\s]+"));
         for (String key : changes.keySet()) {
-            if (NOT_REMOTELY_CHANGEABLE.contains(key) || blackList.contains(key)) {
+            if (NOT_REMOTELY_CHANGEABLE.contains(key)
+                    || TlsKeys.isOne(key)
+                    || blackList.contains(key)) {
                 reply.fail(ResponseCode.NO_PERMISSION, "Can not update config in black list.");
                 return;
             }

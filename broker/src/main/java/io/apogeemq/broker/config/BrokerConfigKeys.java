@@ -2,6 +2,7 @@ package io.apogeemq.broker.config;
 
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigSchema;
+import io.apogeemq.remoting.tls.TlsKeys;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.store.StoreConfig;
 import io.apogeemq.store.flush.FlushConfig.FlushMode;
@@ -316,6 +317,9 @@ public final class BrokerConfigKeys {
                     .means("keys that tools may not change, separated by ';'")
                     .build();
 
+    private static final ConfigKey USE_TLS =
+            ConfigKey.bool("useTLS").means("true: the same as tlsEnable=true").build();
+
     /**
      * Switches of RocketMQ for features that this release lacks: if one is on, the broker refuses
      * to start.
@@ -325,7 +329,6 @@ public final class BrokerConfigKeys {
                     unsupported("aclEnable", "access control"),
                     unsupported("authenticationEnabled", "access control"),
                     unsupported("authorizationEnabled", "access control"),
-                    unsupported("useTLS", "TLS"),
                     byController("enableSlaveActingMaster", "a slave that acts as master"),
                     byController("enableDLegerCommitLog", "the DLedger log"));
 
@@ -382,6 +385,7 @@ public final class BrokerConfigKeys {
                         .add(MetricsKeys.all())
                         .section("Settings")
                         .add(CONFIG_BLACK_LIST, ConfigSchema.STRICT);
+        TlsKeys.addTo(schema).add(USE_TLS);
         schema.section("Not in this release").add(UNSUPPORTED_SWITCHES.toArray(ConfigKey[]::new));
         addCritical(schema);
         addPeerKeys(schema);
@@ -400,6 +404,7 @@ public final class BrokerConfigKeys {
                         RetentionKeys.CLEAN_FILE_FORCIBLY_ENABLE)
                 .critical(BIND_ADDRESS, BROKER_PERMISSION, CONFIG_BLACK_LIST)
                 .critical(STORE_PATH_ROOT_DIR, STORE_PATH_COMMIT_LOG)
+                .critical(USE_TLS)
                 .critical(UNSUPPORTED_SWITCHES.toArray(ConfigKey[]::new));
     }
 

@@ -7,12 +7,15 @@ import io.apogeemq.client.error.ClientClosedException;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.tls.ClientTls;
+import io.apogeemq.remoting.tls.TlsException;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.remoting.transport.TransportWarmUp;
@@ -87,6 +90,7 @@ public final class ClientConnections implements AutoCloseable {
                         : NameServerList.parse(from.nameServers);
         Supplier<Credentials> credentials =
                 from.credentials.orElseGet(ClientConnections::credentialsOfProcess);
+        ClientTls tls = from.tls.orElseGet(ClientConnections::tlsOfProcess);
         this.name = from.name;
         this.clock = from.clock;
         this.requestTimeout = from.requestTimeout;
@@ -103,7 +107,7 @@ public final class ClientConnections implements AutoCloseable {
         this.timer = new ClientTimer(name + "-timer");
         this.client =
                 new RemotingClient(
-                        ClientConfig.DEFAULT,
+                        ClientConfig.DEFAULT.withTls(tls),
                         loops,
                         BrokerRequests.table(members, replies, clock),
                         new NewConnections());
@@ -352,6 +356,14 @@ public final class ClientConnections implements AutoCloseable {
         }
     }
 
+    private static ClientTls tlsOfProcess() {
+        try {
+            return ClientTls.ofProcess();
+        } catch (ConfigException e) {
+            throw new ClientConfigException(e.getMessage());
+        }
+    }
+
     private static String randomInstance() {
         return ProcessHandle.current().pid()
                 + "#"
@@ -376,6 +388,7 @@ public final class ClientConnections implements AutoCloseable {
 
         private String nameServers = "";
         private Optional<Supplier<Credentials>> credentials = Optional.empty();
+        private Optional<ClientTls> tls = Optional.empty();
         private String name = "apogeemq-client";
         private String instanceName = "";
         private int ioThreads = 1;
@@ -409,6 +422,12 @@ public final class ClientConnections implements AutoCloseable {
         /** Signs with credentials that change. They are fetched for each request, which must not block. */
         public Builder credentials(Supplier<Credentials> current) {
             credentials = Optional.of(requireNonNull(current, "current"));
+            return this;
+        }
+
+        /** Whether and how to connect with TLS. Defaults to {@link ClientTls#ofProcess()}. */
+        public Builder tls(ClientTls settings) {
+            tls = Optional.of(requireNonNull(settings, "settings"));
             return this;
         }
 
@@ -471,21 +490,33 @@ public final class ClientConnections implements AutoCloseable {
          * Starts the client. It connects on the first request.
          *
          * @throws ClientConfigException if there is no valid NameServer address, or the
-         *     credentials of the environment are unusable
+         *     credentials of the environment or the files for TLS are unusable
          */
         public ClientConnections build() {
-            return new ClientConnections(this);
+            ClientConnections connections = new ClientConnections(this);
+            try {
+                connections.client.prepareTls();
+            } catch (TlsException e) {
+                connections.close();
+                throw new ClientConfigException(e.getMessage());
+            }
+            return connections;
         }
 
         /**
          * Returns the shared connections, or else starts a client.
          *
-         * @throws ClientConfigException if credentials are set here that shared connections would ignore
+         * @throws ClientConfigException if credentials or TLS are set here, which shared connections would ignore
          */
         public ClientConnections buildUnless(Optional<ClientConnections> shared) {
             if (shared.isPresent() && credentials.isPresent()) {
                 throw new ClientConfigException(
                         "shared connections sign with their own credentials; set them on"
+                                + " ClientConnections.builder()");
+            }
+            if (shared.isPresent() && tls.isPresent()) {
+                throw new ClientConfigException(
+                        "shared connections have their own TLS; set it on"
                                 + " ClientConnections.builder()");
             }
             return shared.orElseGet(this::build);

@@ -19,6 +19,7 @@ import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.remoting.tls.ClientTls;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -344,6 +345,12 @@ public final class PullConsumer implements AutoCloseable {
         /** See {@link ClientConnections.Builder#credentials(Credentials)}. */
         public Builder credentials(Credentials credentials) {
             own.credentials(credentials);
+            return this;
+        }
+
+        /** See {@link ClientConnections.Builder#tls}. */
+        public Builder tls(ClientTls settings) {
+            own.tls(settings);
             return this;
         }
 

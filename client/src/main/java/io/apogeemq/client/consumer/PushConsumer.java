@@ -17,6 +17,7 @@ import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.tls.ClientTls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -268,6 +269,12 @@ public final class PushConsumer implements AutoCloseable {
         /** See {@link ClientConnections.Builder#credentials(Credentials)}. */
         public Builder credentials(Credentials credentials) {
             own.credentials(credentials);
+            return this;
+        }
+
+        /** See {@link ClientConnections.Builder#tls}. */
+        public Builder tls(ClientTls settings) {
+            own.tls(settings);
             return this;
         }
 

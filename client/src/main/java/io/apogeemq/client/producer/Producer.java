@@ -18,6 +18,7 @@ import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.UniqueKeys;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.tls.ClientTls;
 import io.apogeemq.remoting.transport.RemotingException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -524,6 +525,12 @@ public final class Producer implements AutoCloseable {
         /** See {@link ClientConnections.Builder#credentials(Credentials)}. */
         public Builder credentials(Credentials credentials) {
             own.credentials(credentials);
+            return this;
+        }
+
+        /** See {@link ClientConnections.Builder#tls}. */
+        public Builder tls(ClientTls settings) {
+            own.tls(settings);
             return this;
         }
 

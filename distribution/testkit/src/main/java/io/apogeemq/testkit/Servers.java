@@ -8,6 +8,7 @@ import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.tls.TlsSettings;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -61,8 +62,11 @@ final class Servers implements AutoCloseable {
         try {
             directory = createDirectory();
             stops.push(this::deleteDirectory);
-            EventLoops loops = new EventLoops("embedded-broker-io", 1, EventLoops.Transport.NIO);
+            TlsSettings tls = TlsSettings.of(values(settings));
+            EventLoops loops =
+                    new EventLoops("embedded-broker-io", 1, EventLoops.Transport.NIO, tls);
             stops.push(loops::close);
+            loops.tls().prepare();
             machine = new FastForwardMachine(Machine.of(loops));
 
             var listening = Map.of("bindAddress", LOOPBACK, "listenPort", "0");
@@ -88,10 +92,13 @@ final class Servers implements AutoCloseable {
         Map<String, String> all = new HashMap<>(DEFAULTS);
         all.put("namesrvAddr", nameServerAddress);
         all.putAll(settings);
+        return BrokerConfig.of(values(all), Optional.empty(), directory);
+    }
+
+    private static ConfigValues values(Map<String, String> settings) {
         List<String> words =
-                all.entrySet().stream().map(it -> it.getKey() + '=' + it.getValue()).toList();
-        ConfigValues values = BrokerConfigKeys.SCHEMA.resolver().words(words).resolve();
-        return BrokerConfig.of(values, Optional.empty(), directory);
+                settings.entrySet().stream().map(it -> it.getKey() + '=' + it.getValue()).toList();
+        return BrokerConfigKeys.SCHEMA.resolver().words(words).resolve();
     }
 
     Path directory() {

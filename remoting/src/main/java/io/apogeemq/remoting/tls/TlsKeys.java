@@ -102,6 +102,11 @@ public final class TlsKeys {
         return schema;
     }
 
+    /** Whether a key of a server's schema is one of these. Tools may not change them. */
+    public static boolean isOne(String name) {
+        return ALL.stream().anyMatch(key -> inCamelCase(key.name()).equals(name));
+    }
+
     private static String inCamelCase(String dotted) {
         StringBuilder name = new StringBuilder(dotted);
         for (int dot; (dot = name.indexOf(".")) >= 0; ) {

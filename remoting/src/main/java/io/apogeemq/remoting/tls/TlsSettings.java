@@ -49,6 +49,11 @@ public final class TlsSettings {
         return of(new GivenValues(own, new Properties(), Optional.empty()));
     }
 
+    /** Of an embedded server whose schema has {@link TlsKeys}, from its settings alone. */
+    public static TlsSettings of(ConfigValues values) {
+        return ofServer(values, new Properties(), Optional.empty());
+    }
+
     /** Of a server whose schema has {@link TlsKeys}, together with the system properties. */
     public static TlsSettings ofServer(ConfigValues values, Properties system) {
         return ofServer(values, system, USUAL_FILE);
