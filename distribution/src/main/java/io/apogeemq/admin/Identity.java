@@ -1,6 +1,5 @@
 package io.apogeemq.admin;
 
-import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.remoting.code.ResponseCode;
 import java.nio.file.Files;
@@ -28,19 +27,20 @@ record Identity(Credentials credentials, String source) {
     static Identity find(Arguments arguments, Map<String, String> environment) {
         try {
             if (arguments.has(OPTION)) {
-                return of(Path.of(arguments.require(OPTION)));
+                Path file = Path.of(arguments.require(OPTION));
+                return new Identity(Credentials.read(file), "'" + file + "'");
             }
             var given = new Identity(Credentials.fromEnvironment(environment), "the environment");
             return given.credentials.isPresent()
                     ? given
-                    : toolsFile(environment).map(Identity::of).orElse(given);
+                    : toolsFile(environment).map(Identity::ofTools).orElse(given);
         } catch (IllegalArgumentException e) {
             throw new UsageProblem(e.getMessage());
         }
     }
 
-    private static Identity of(Path file) {
-        return new Identity(Credentials.read(file), "'" + file + "'");
+    private static Identity ofTools(Path file) {
+        return new Identity(Credentials.readOrNone(file), "'" + file + "'");
     }
 
     /** Of this installation, else of RocketMQ's. One that only other users may read is theirs. */
@@ -52,19 +52,17 @@ record Identity(Credentials credentials, String source) {
                 .findFirst();
     }
 
-    /** What to add to the text of a failure: nothing, unless a server has refused the permission. */
-    String adviceAfter(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof BrokerRefusedException refused
-                    && refused.code() == ResponseCode.NO_PERMISSION) {
-                return credentials.isPresent()
-                        ? "; signed as '" + credentials.accessKey() + "' from " + source
-                        : "; if the server asks for a user, add --credentials FILE, or set "
-                                + Credentials.ACCESS_KEY_VARIABLE
-                                + " and "
-                                + Credentials.SECRET_KEY_VARIABLE;
-            }
+    /**
+     * What to add to the text of a failure: nothing, unless a server has refused the permission. The
+     * text tells that, since commands join the failures at several servers into one.
+     */
+    String adviceAfter(String failure) {
+        if (!failure.contains(ResponseCode.nameOf(ResponseCode.NO_PERMISSION))) {
+            return "";
         }
-        return "";
+        return credentials.isPresent()
+                ? "; signed as '" + credentials.accessKey() + "' from " + source
+                : "; if the server asks for a user, add --credentials FILE, or set %s and %s"
+                        .formatted(Credentials.ACCESS_KEY_VARIABLE, Credentials.SECRET_KEY_VARIABLE);
     }
 }

@@ -41,8 +41,7 @@ public record Credentials(String accessKey, String secretKey, String securityTok
     }
 
     /**
-     * Reads a file like RocketMQ's {@code conf/tools.yml}; {@code =} may replace the colon. A file
-     * without settings gives {@link #NONE}.
+     * Reads a file like RocketMQ's {@code conf/tools.yml}; {@code =} may replace the colon.
      *
      * <pre>
      * accessKey: orders
@@ -52,6 +51,16 @@ public record Credentials(String accessKey, String secretKey, String securityTok
      * @throws IllegalArgumentException if the file can't be read or has a mistake, whose line is named
      */
     public static Credentials read(Path file) {
+        Credentials found = readOrNone(file);
+        if (!found.isPresent()) {
+            throw new IllegalArgumentException(
+                    "credentials file '" + file + "' has neither accessKey nor secretKey");
+        }
+        return found;
+    }
+
+    /** The same, but a file with neither key gives {@link #NONE}. */
+    public static Credentials readOrNone(Path file) {
         return CredentialsFile.read(file);
     }
 

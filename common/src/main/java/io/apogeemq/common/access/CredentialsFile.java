@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,6 +25,9 @@ final class CredentialsFile {
 
     /** The start of a block of YAML, or an open quote. */
     private static final Pattern NOT_PLAIN = Pattern.compile("[|>][+-]?|[\"'].*");
+
+    /** Other settings are passed over, as by RocketMQ's tool. */
+    private static final Pattern SETTING = Pattern.compile("\\s*[\\w.-]+\\s*[:=].*");
 
     private final Path path;
     private final List<String> lines;
@@ -52,15 +56,16 @@ final class CredentialsFile {
         if (entry.key().equals("---") || entry.key().equals("...") || entry.key().equals("%YAML")) {
             return;
         }
-        String key =
-                KEYS.stream()
-                        .filter(entry.key().replaceAll("[\"'_-]", "")::equalsIgnoreCase)
-                        .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        mistake(
-                                                entry,
-                                                "expected 'accessKey: NAME' or 'secretKey: SECRET'"));
+        String name = entry.key().replaceAll("[\"'_-]", "");
+        Optional<String> known = KEYS.stream().filter(name::equalsIgnoreCase).findFirst();
+        if (known.isPresent()) {
+            take(known.get(), entry);
+        } else if (!SETTING.matcher(lines.get(entry.line() - 1)).matches()) {
+            throw mistake(entry, "expected 'accessKey: NAME' or 'secretKey: SECRET'");
+        }
+    }
+
+    private void take(String key, ConfigFile.Entry entry) {
         String value = value(entry, key);
         String earlier = values.put(key, value);
         if (earlier != null && !earlier.equals(value)) {

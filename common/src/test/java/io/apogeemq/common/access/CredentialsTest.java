@@ -29,14 +29,14 @@ class CredentialsTest {
                 List.of(
                         "# Licensed to ...\n\naccessKey: orders\nsecretKey: s3cr3t\n",
                         "---\naccessKey: \"orders\" # who\r\nsecretKey: 's3cr3t'  \r\n",
-                        "\uFEFFaccessKey=orders\nsecretKey = s3cr3t # new",
+                        "\uFEFFaccessKey=orders\nregion=eu\nsecretKey = s3cr3t # new",
                         "  ACCESS_KEY: orders\n  \"secret-key\": s3cr3t")) {
             assertEquals(ORDERS, Credentials.read(file(text)), text);
         }
         Path wide = directory.resolve("wide.yml");
         Files.writeString(wide, "accessKey: orders\nsecretKey: s3cr3t", UTF_16);
         assertEquals(ORDERS, Credentials.read(wide));
-        assertEquals(Credentials.NONE, Credentials.read(file("# accessKey: orders\n")));
+        assertEquals(Credentials.NONE, Credentials.readOrNone(file("# accessKey: orders\n")));
         assertEquals(
                 new Credentials("a", "b#c", "t"),
                 Credentials.read(file("accessKey: a\nsecretKey: b#c\nsecurityToken: t")));
@@ -64,7 +64,7 @@ class CredentialsTest {
         for (String second :
                 List.of(
                         "s3cr3t",
-                        "password: s3cr3t",
+                        "  s3cr3t in a second line",
                         "secretKey: s3cr3t\\x",
                         "secretKey: \"s3cr3t",
                         "secretKey: |\n  s3cr3t",
@@ -74,6 +74,7 @@ class CredentialsTest {
             assertTrue(message.contains("tools.yml', line 2: "), message);
             assertFalse(message.contains("s3cr3t"), message);
         }
+        assertTrue(refusal(file("")).contains("neither accessKey nor secretKey"));
         assertTrue(refusal(file("accessKey: orders")).contains("has no secretKey"));
         assertTrue(refusal(directory.resolve("none")).endsWith("none': not found"));
         assertTrue(refusal(file("#".repeat(70_000))).contains("64 KiB"));
