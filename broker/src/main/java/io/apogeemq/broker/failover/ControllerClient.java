@@ -69,7 +69,8 @@ final class ControllerClient {
         } catch (IOException e) {
             boolean mayLead =
                     e instanceof Refused refused
-                            && refused.code() != ResponseCode.CONTROLLER_NOT_LEADER;
+                            && refused.code() != ResponseCode.CONTROLLER_NOT_LEADER
+                            && refused.code() != ResponseCode.NO_PERMISSION;
             if (!mayLead) {
                 leader = "";
             }
@@ -89,20 +90,21 @@ final class ControllerClient {
     /** Asks all at once: one that is frozen must not cost a master its lease. */
     private String findLeader() throws IOException {
         CompletableFuture<String> found = new CompletableFuture<>();
+        CompletableFuture<String> refusal = new CompletableFuture<>();
         CompletableFuture<?>[] asked =
                 controllers.stream()
-                        .map(controller -> askForLeader(controller, found))
+                        .map(controller -> askForLeader(controller, found, refusal))
                         .toArray(CompletableFuture[]::new);
         clock.awaitEnd(CompletableFuture.anyOf(found, CompletableFuture.allOf(asked)), TIMEOUT);
         if (!found.isDone()) {
             throw new IOException(
-                    "none of the controllers " + controllers + " answers and has a leader");
+                    "none of the controllers " + controllers + " answers and has a leader" + refusal.getNow(""));
         }
         return found.join();
     }
 
     private CompletableFuture<Void> askForLeader(
-            String controller, CompletableFuture<String> found) {
+            String controller, CompletableFuture<String> found, CompletableFuture<String> refusal) {
         RemotingCommand request =
                 RemotingCommand.request(
                         RequestCode.CONTROLLER_GET_METADATA_INFO, CommandHeader.EMPTY);
@@ -110,6 +112,10 @@ final class ControllerClient {
                 .thenAccept(
                         response -> {
                             try {
+                                if (response.code() == ResponseCode.NO_PERMISSION) {
+                                    refusal.complete("; '" + controller + "' refuses this broker: " + response.remark());
+                                    return;
+                                }
                                 String address =
                                         ControllerMetadataResponseHeader.read(response.fields())
                                                 .controllerLeaderAddress();

@@ -25,8 +25,27 @@ final class BrokerCalls {
         this.timeout = timeout;
     }
 
-    /** The response, whatever its code; to be released. */
+    /**
+     * The response, to be released.
+     *
+     * @throws IOException also if this broker lacks the permission: that must not pass for the answer
+     *     that the other one has no such record, table or member
+     */
     RemotingCommand call(String address, RemotingCommand request) throws IOException {
+        RemotingCommand response = await(address, request);
+        if (response.code() == ResponseCode.NO_PERMISSION) {
+            String remark = response.remark();
+            response.release();
+            throw new IOException(
+                    "server '"
+                            + address
+                            + "' refuses this broker, check innerClientAuthenticationCredentials of both: "
+                            + remark);
+        }
+        return response;
+    }
+
+    private RemotingCommand await(String address, RemotingCommand request) throws IOException {
         try {
             return clock.await(client.call(address, request, timeout), timeout.multipliedBy(2));
         } catch (CompletionException e) {
