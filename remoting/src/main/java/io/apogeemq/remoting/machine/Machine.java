@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.machine;
 
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.common.concurrent.Workers;
@@ -29,6 +30,16 @@ public interface Machine extends Loops {
     /** The real machine with another time of day. */
     static Machine of(EventLoops ioThreads, Clock clock) {
         return new RealMachine(ioThreads, clock);
+    }
+
+    /** This machine for a server that signs all its requests; without credentials, this itself. */
+    default Machine signingWith(Credentials own) {
+        return own.isPresent() ? new SigningMachine(this, own) : this;
+    }
+
+    /** With which its clients sign. */
+    default Credentials credentials() {
+        return Credentials.NONE;
     }
 
     Clock clock();
