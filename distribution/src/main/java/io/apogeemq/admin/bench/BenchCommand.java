@@ -1,5 +1,6 @@
 package io.apogeemq.admin.bench;
 
+import io.apogeemq.remoting.tls.ClientTls;
 import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
@@ -135,6 +136,7 @@ public final class BenchCommand {
                 way,
                 nameServers,
                 call.credentials(),
+ ClientTls.ofProcess(),
                 arguments.text("topic").orElse("Bench"),
                 arguments.intOr("queues", DEFAULT_QUEUES, 1, MAX_QUEUES),
                 arguments.intOr("size", DEFAULT_BODY_BYTES, 1, MAX_BODY_BYTES),

@@ -1,5 +1,6 @@
 package io.apogeemq.admin.bench;
 
+import io.apogeemq.remoting.tls.ClientTls;
 import io.apogeemq.common.access.Credentials;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.time.Duration;
  * @param way raw frames or the client library
  * @param nameServers list separated by semicolons
  * @param credentials sign all requests
+ * @param tls of all connections
  * @param topic created if missing
  * @param queues number of queues of the topic
  * @param bodyBytes body size of each message
@@ -29,6 +31,7 @@ record BenchOptions(
         Way way,
         String nameServers,
         Credentials credentials,
+        ClientTls tls,
         String topic,
         int queues,
         int bodyBytes,

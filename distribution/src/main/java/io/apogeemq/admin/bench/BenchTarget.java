@@ -1,7 +1,7 @@
 package io.apogeemq.admin.bench;
 
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.admin.CommandFailed;
-import io.apogeemq.remoting.access.RequestSignature;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
@@ -33,15 +33,19 @@ final class BenchTarget implements AutoCloseable {
 
     private final BenchOptions options;
     private final EventLoops loops = new EventLoops("bench-admin", 1, EventLoops.Transport.AUTO);
-    private final RemotingClient client =
-            new RemotingClient(
-                    ClientConfig.DEFAULT, loops, ProcessorTable.NONE, ConnectionListener.NONE);
+    private final Caller client;
     private final String address;
 
     BenchTarget(BenchOptions options) {
         this.options = options;
-        this.address = findMaster();
-        createTopic();
+        this.client = new RemotingClient(ClientConfig.DEFAULT.withTls(options.tls()), loops, ProcessorTable.NONE, ConnectionListener.NONE).signingWith(options.credentials());
+        try {
+            this.address = findMaster();
+            createTopic();
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
     }
 
     InetSocketAddress broker() {
@@ -120,10 +124,8 @@ final class BenchTarget implements AutoCloseable {
 
     private RemotingCommand call(String server, int code, CommandHeader header) {
         RemotingCommand response;
-        RemotingCommand request =
-                RequestSignature.sign(RemotingCommand.request(code, header), options.credentials());
         try {
-            response = client.call(server, request, TIMEOUT).join();
+            response = client.call(server, RemotingCommand.request(code, header), TIMEOUT).join();
         } catch (CompletionException e) {
             throw new CommandFailed(
                     "request " + code + " to '" + server + "': " + e.getCause().getMessage());
@@ -132,7 +134,7 @@ final class BenchTarget implements AutoCloseable {
             String remark = response.remark();
             response.release();
             throw new CommandFailed(
-                    "request " + code + " to '" + server + "' was refused: " + remark);
+                    "request " + code + " to '" + server + "' was refused (" + ResponseCode.nameOf(response.code()) + "): " + remark);
         }
         return response;
     }

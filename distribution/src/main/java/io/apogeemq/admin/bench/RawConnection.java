@@ -1,11 +1,12 @@
 package io.apogeemq.admin.bench;
 
+import java.time.Duration;
+import io.apogeemq.remoting.machine.Link;
+import io.apogeemq.remoting.tls.ClientTls;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -15,18 +16,23 @@ import java.nio.charset.StandardCharsets;
  */
 final class RawConnection implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 20;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
     private static final byte[] CODE = "{\"code\":".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] OPAQUE = "\"opaque\":".getBytes(StandardCharsets.US_ASCII);
 
-    private final SocketChannel channel;
+    private final Link link;
     private final ByteBuffer out = ByteBuffer.allocateDirect(BUFFER_BYTES);
+    private final ByteBuffer nothing = ByteBuffer.allocateDirect(0);
     private ByteBuffer in = ByteBuffer.allocateDirect(BUFFER_BYTES).limit(0);
     private int frameAt; // of the current frame
     private int frameEnd;
 
     RawConnection(InetSocketAddress broker) throws IOException {
-        channel = SocketChannel.open(broker);
-        channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        this(broker, ClientTls.OFF);
+    }
+
+    RawConnection(InetSocketAddress broker, ClientTls tls) throws IOException {
+        link = Link.open(broker, tls, CONNECT_TIMEOUT);
     }
 
     /** The buffer for frames to {@link #send}. */
@@ -40,10 +46,7 @@ final class RawConnection implements AutoCloseable {
     }
 
     void send() throws IOException {
-        out.flip();
-        while (out.hasRemaining()) {
-            channel.write(out);
-        }
+        link.write(out.flip(), nothing);
         out.clear();
     }
 
@@ -53,7 +56,7 @@ final class RawConnection implements AutoCloseable {
         if (!in.hasRemaining()) {
             in = ByteBuffer.allocateDirect(in.capacity() * 2).put(in.flip());
         }
-        int read = channel.read(in);
+        int read = link.read(in);
         in.flip();
         if (read < 0) {
             throw new EOFException("the broker closed the connection");
@@ -135,7 +138,7 @@ final class RawConnection implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
-        channel.close();
+    public void close() {
+        link.close();
     }
 }

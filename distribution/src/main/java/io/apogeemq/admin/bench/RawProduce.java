@@ -61,7 +61,7 @@ final class RawProduce implements LoadRun {
     @Override
     public void start() throws IOException {
         for (int i = 0; i < options.connections(); i++) {
-            RawConnection connection = new RawConnection(broker);
+            RawConnection connection = new RawConnection(broker, options.tls());
             connections.add(connection);
             List<Template> templates = templates();
             int first = i;

@@ -1,5 +1,11 @@
 package io.apogeemq.remoting.machine;
 
+import java.time.Duration;
+import java.net.InetSocketAddress;
+import io.apogeemq.remoting.tls.TlsException;
+import io.apogeemq.remoting.tls.TlsClient;
+import io.apogeemq.remoting.tls.Failures;
+import io.apogeemq.remoting.tls.ClientTls;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,6 +26,26 @@ public interface Link extends AutoCloseable {
          * @throws java.nio.channels.ClosedChannelException when the port is closed
          */
         Link accept() throws IOException;
+    }
+
+    /** Connects over a real socket; servers use {@link Machine#connect}. */
+    static Link open(InetSocketAddress peer, ClientTls settings, Duration timeout) throws IOException {
+        Link socket = SocketLink.connect(peer, timeout);
+        if (!settings.isEnabled()) {
+            return socket;
+        }
+        try (var tls = new TlsClient(settings)) {
+            var secure =
+                    new TlsLink(
+                            socket,
+                            tls.newEngine(peer.getHostString(), peer.getPort()),
+                            ByteBuffer.allocate(0));
+            secure.handshake();
+            return secure;
+        } catch (IOException | TlsException e) {
+            socket.close();
+            throw new IOException(Failures.ofClient(e).getMessage(), e);
+        }
     }
 
     /** Waits for bytes and appends them to the buffer; negative at the end of the stream. */

@@ -13,13 +13,9 @@ import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.Server;
 import io.apogeemq.remoting.server.ServerConfig;
-import io.apogeemq.remoting.tls.Failures;
-import io.apogeemq.remoting.tls.TlsClient;
-import io.apogeemq.remoting.tls.TlsException;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -74,23 +70,7 @@ record RealMachine(EventLoops ioThreads, Clock clock) implements Machine {
 
     @Override
     public Link connect(String address, Duration timeout) throws IOException {
-        InetSocketAddress peer = resolve(address);
-        Link socket = SocketLink.connect(peer, timeout);
-        if (!ioThreads.clientTls().isEnabled()) {
-            return socket;
-        }
-        try (var tls = new TlsClient(ioThreads.clientTls())) {
-            var secure =
-                    new TlsLink(
-                            socket,
-                            tls.newEngine(peer.getHostString(), peer.getPort()),
-                            ByteBuffer.allocate(0));
-            secure.handshake();
-            return secure;
-        } catch (IOException | TlsException e) {
-            socket.close();
-            throw new IOException(Failures.ofClient(e).getMessage(), e);
-        }
+        return Link.open(resolve(address), ioThreads.clientTls(), timeout);
     }
 
     /** Without a handshake, which a frozen process would not answer. */
