@@ -23,6 +23,8 @@
         <failover.rounds>1</failover.rounds>
         <!-- Whether MetricsLikeApacheIT runs. -->
         <metrics.apache>false</metrics.apache>
+        <!-- Whether e2e.access plays all combinations, and those with Apache's broker. -->
+        <access.matrix>false</access.matrix>
         <!-- Whether MessagingOnApacheIT runs. -->
         <console.apache>false</console.apache>
         <!-- Whether GrowthIT runs. -->
@@ -421,6 +423,7 @@
                                 <manyBrokers.full>${manyBrokers.full}</manyBrokers.full>
                                 <failover.rounds>${failover.rounds}</failover.rounds>
                                 <metrics.apache>${metrics.apache}</metrics.apache>
+                                <access.matrix>${access.matrix}</access.matrix>
                                 <console.apache>${console.apache}</console.apache>
                                 <growth.live>${growth.live}</growth.live>
                                 <deployment.tools>${deployment.tools}</deployment.tools>
@@ -452,6 +455,7 @@
                 <manyBrokers.full>true</manyBrokers.full>
                 <failover.rounds>10</failover.rounds>
                 <metrics.apache>true</metrics.apache>
+                <access.matrix>true</access.matrix>
                 <console.apache>true</console.apache>
                 <growth.live>true</growth.live>
                 <deployment.tools>true</deployment.tools>

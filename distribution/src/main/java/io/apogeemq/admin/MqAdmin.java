@@ -117,7 +117,8 @@ public final class MqAdmin {
         } catch (NoNameServerException e) {
             return invalidUsage(command, Invocation.NO_NAME_SERVER);
         } catch (CommandFailed | MqException e) {
-            String advice = identity.map(it -> it.adviceAfter(String.valueOf(e.getMessage()))).orElse("");
+            String advice =
+                    identity.map(it -> it.adviceAfter(String.valueOf(e.getMessage()))).orElse("");
             return failed(command, e.getMessage() + advice, e, isVerbose);
         } catch (RuntimeException e) { // the boundary of the program
             String text = "unexpected " + e.getClass().getSimpleName() + ": " + e.getMessage();

@@ -1,6 +1,8 @@
 package io.apogeemq.e2e;
 
+import io.apogeemq.common.access.Credentials;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -19,12 +21,15 @@ public final class PeerProcess implements AutoCloseable {
     }
 
     public static PeerProcess start(Peer peer, Path folder, String nameServers) {
+        return start(peer, folder, nameServers, List.of());
+    }
+
+    /** The same with options for its JVM. */
+    public static PeerProcess start(
+            Peer peer, Path folder, String nameServers, List<String> javaOptions) {
         Path home = folder.resolve("home");
-        OsProcess process =
-                OsProcess.start(
-                        "witness-" + peer,
-                        folder,
-                        Map.of(),
+        List<String> command =
+                new ArrayList<>(
                         List.of(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                                 "-Xmx160m",
@@ -38,8 +43,32 @@ public final class PeerProcess implements AutoCloseable {
                                 peer.clientClassPath(),
                                 "io.apogeemq.witness.Witness",
                                 nameServers));
+        command.addAll(1, javaOptions);
+        OsProcess process =
+                OsProcess.start(
+                        "witness-" + peer,
+                        folder,
+                        Map.of("ROCKETMQ_HOME", folder.toString()),
+                        command);
         process.awaitLine("@ready"::equals, "@ready");
         return new PeerProcess(process, new ClientLog(home));
+    }
+
+    /** Clients of later scenarios sign as this user. */
+    public void signAs(Credentials user) {
+        say("@user " + user.accessKey() + " " + user.secretKey());
+    }
+
+    /** Later scenarios create their topics, and read traces, as this user. */
+    public void administerAs(Credentials user) {
+        say("@admin " + user.accessKey() + " " + user.secretKey());
+    }
+
+    /** Runs a command of the peer's mqadmin as the user; returns its output in one line. */
+    public String mqadmin(String command) {
+        begin("tool");
+        say(command);
+        return end("tool");
     }
 
     /** Plays one scenario to its end and returns what was seen; fails with the witness's words. */

@@ -98,7 +98,10 @@ final class ControllerClient {
         clock.awaitEnd(CompletableFuture.anyOf(found, CompletableFuture.allOf(asked)), TIMEOUT);
         if (!found.isDone()) {
             throw new IOException(
-                    "none of the controllers " + controllers + " answers and has a leader" + refusal.getNow(""));
+                    "none of the controllers "
+                            + controllers
+                            + " answers and has a leader"
+                            + refusal.getNow(""));
         }
         return found.join();
     }
@@ -113,7 +116,11 @@ final class ControllerClient {
                         response -> {
                             try {
                                 if (response.code() == ResponseCode.NO_PERMISSION) {
-                                    refusal.complete("; '" + controller + "' refuses this broker: " + response.remark());
+                                    refusal.complete(
+                                            "; '"
+                                                    + controller
+                                                    + "' refuses this broker: "
+                                                    + response.remark());
                                     return;
                                 }
                                 String address =

@@ -31,7 +31,8 @@ class PeerMasterTest {
 
     private static AttachReplicaResponseHeader compare(int codeOfLookup) throws IOException {
         var calls = new BrokerCalls(new Master(codeOfLookup), Duration.ofMinutes(1), Clock.SYSTEM);
-        return new PeerMaster(calls, "master:1", 100).compare(List.of(new RecordMark(0, 100, 7)), true);
+        return new PeerMaster(calls, "master:1", 100)
+                .compare(List.of(new RecordMark(0, 100, 7)), true);
     }
 
     /** RocketMQ's master, as far as a comparison asks it. */
@@ -42,7 +43,8 @@ class PeerMasterTest {
             return CompletableFuture.completedFuture(
                     switch (request.code()) {
                         case RequestCode.GET_BROKER_CONFIG ->
-                                success("mappedFileSizeCommitLog=1024\nbrokerIP2=master\nhaListenPort=2");
+                                success(
+                                        "mappedFileSizeCommitLog=1024\nbrokerIP2=master\nhaListenPort=2");
                         case RequestCode.GET_BROKER_RUNTIME_INFO ->
                                 success("{\"table\":{\"commitLogMaxOffset\":\"100\"}}");
                         default -> RemotingCommand.response(codeOfLookup, "no");

@@ -1,6 +1,5 @@
 package io.apogeemq.admin.bench;
 
-import io.apogeemq.remoting.tls.ClientTls;
 import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
@@ -10,6 +9,7 @@ import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.bench.BenchOptions.Load;
 import io.apogeemq.admin.bench.BenchOptions.Way;
+import io.apogeemq.remoting.tls.ClientTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,7 +136,7 @@ public final class BenchCommand {
                 way,
                 nameServers,
                 call.credentials(),
- ClientTls.ofProcess(),
+                ClientTls.ofProcess(),
                 arguments.text("topic").orElse("Bench"),
                 arguments.intOr("queues", DEFAULT_QUEUES, 1, MAX_QUEUES),
                 arguments.intOr("size", DEFAULT_BODY_BYTES, 1, MAX_BODY_BYTES),

@@ -1,7 +1,7 @@
 package io.apogeemq.admin.bench;
 
-import io.apogeemq.remoting.tls.ClientTls;
 import io.apogeemq.common.access.Credentials;
+import io.apogeemq.remoting.tls.ClientTls;
 import java.nio.file.Path;
 import java.time.Duration;
 

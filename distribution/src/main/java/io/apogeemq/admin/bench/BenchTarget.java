@@ -1,7 +1,7 @@
 package io.apogeemq.admin.bench;
 
-import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
@@ -38,7 +38,13 @@ final class BenchTarget implements AutoCloseable {
 
     BenchTarget(BenchOptions options) {
         this.options = options;
-        this.client = new RemotingClient(ClientConfig.DEFAULT.withTls(options.tls()), loops, ProcessorTable.NONE, ConnectionListener.NONE).signingWith(options.credentials());
+        this.client =
+                new RemotingClient(
+                                ClientConfig.DEFAULT.withTls(options.tls()),
+                                loops,
+                                ProcessorTable.NONE,
+                                ConnectionListener.NONE)
+                        .signingWith(options.credentials());
         try {
             this.address = findMaster();
             createTopic();
@@ -134,7 +140,14 @@ final class BenchTarget implements AutoCloseable {
             String remark = response.remark();
             response.release();
             throw new CommandFailed(
-                    "request " + code + " to '" + server + "' was refused (" + ResponseCode.nameOf(response.code()) + "): " + remark);
+                    "request "
+                            + code
+                            + " to '"
+                            + server
+                            + "' was refused ("
+                            + ResponseCode.nameOf(response.code())
+                            + "): "
+                            + remark);
         }
         return response;
     }

@@ -1,6 +1,5 @@
 package io.apogeemq.admin.bench;
 
-import java.time.Duration;
 import io.apogeemq.remoting.machine.Link;
 import io.apogeemq.remoting.tls.ClientTls;
 import java.io.EOFException;
@@ -8,6 +7,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 
 /**
  * A blocking socket that writes encoded frames and iterates over response frames.

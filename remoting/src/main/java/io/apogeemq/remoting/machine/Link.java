@@ -1,14 +1,14 @@
 package io.apogeemq.remoting.machine;
 
-import java.time.Duration;
-import java.net.InetSocketAddress;
-import io.apogeemq.remoting.tls.TlsException;
-import io.apogeemq.remoting.tls.TlsClient;
-import io.apogeemq.remoting.tls.Failures;
 import io.apogeemq.remoting.tls.ClientTls;
+import io.apogeemq.remoting.tls.Failures;
+import io.apogeemq.remoting.tls.TlsClient;
+import io.apogeemq.remoting.tls.TlsException;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 
 /**
  * A connection that carries plain bytes, such as the log of a master.
@@ -29,7 +29,8 @@ public interface Link extends AutoCloseable {
     }
 
     /** Connects over a real socket; servers use {@link Machine#connect}. */
-    static Link open(InetSocketAddress peer, ClientTls settings, Duration timeout) throws IOException {
+    static Link open(InetSocketAddress peer, ClientTls settings, Duration timeout)
+            throws IOException {
         Link socket = SocketLink.connect(peer, timeout);
         if (!settings.isEnabled()) {
             return socket;

@@ -9,6 +9,7 @@ import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.consumer.DefaultMQPullConsumer;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.TransactionListener;
@@ -37,11 +38,21 @@ final class Bench {
     private final BufferedReader input;
     private final String unique = Long.toString(System.nanoTime(), Character.MAX_RADIX);
     private final Deque<Runnable> shutdowns;
+    private final User user;
+    private final User administrator; // creates topics, and looks at results
     private int ownInstances;
     private int heartbeatMillis = INTERVAL_MILLIS;
     private int pollMillis = INTERVAL_MILLIS;
 
-    Bench(String scenario, String nameServers, BufferedReader input, Deque<Runnable> shutdowns) {
+    Bench(
+            String scenario,
+            String nameServers,
+            BufferedReader input,
+            Deque<Runnable> shutdowns,
+            User user,
+            User administrator) {
+        this.user = user;
+        this.administrator = administrator;
         this.scenario = scenario;
         this.nameServers = nameServers;
         this.input = input;
@@ -55,7 +66,7 @@ final class Bench {
 
     /** A bench with other names, for a second topic and its clients. */
     Bench part(String name) {
-        return new Bench(scenario + "-" + name, nameServers, input, shutdowns);
+        return new Bench(scenario + "-" + name, nameServers, input, shutdowns, user, administrator);
     }
 
     void note(String what) {
@@ -71,8 +82,7 @@ final class Bench {
     /** Creates a topic on every broker and waits until the NameServers know it. */
     String newTopic(int queues) throws Exception {
         String topic = name("topic");
-        DefaultMQAdminExt admin = new DefaultMQAdminExt(SEND_TIMEOUT_MILLIS);
-        configure(admin);
+        DefaultMQAdminExt admin = newAdmin();
         admin.start();
         try {
             Expect.soon(() -> hasBroker(admin), () -> "no broker at " + nameServers);
@@ -93,8 +103,7 @@ final class Bench {
      * heartbeat is on its way: then with the next one.
      */
     void awaitCondition(String group, String topic, String condition) throws MQClientException {
-        DefaultMQAdminExt admin = new DefaultMQAdminExt(SEND_TIMEOUT_MILLIS);
-        configure(admin);
+        DefaultMQAdminExt admin = newAdmin();
         admin.start();
         try {
             Expect.soon(
@@ -136,12 +145,26 @@ final class Bench {
 
     /** A started administration client with connections of its own. */
     DefaultMQAdminExt admin() throws MQClientException {
-        DefaultMQAdminExt admin = new DefaultMQAdminExt(SEND_TIMEOUT_MILLIS);
-        configure(admin);
+        DefaultMQAdminExt admin = newAdmin();
         admin.setInstanceName(ownInstance());
         admin.start();
         shutdowns.push(admin::shutdown);
         return admin;
+    }
+
+    private DefaultMQAdminExt newAdmin() {
+        DefaultMQAdminExt admin = new DefaultMQAdminExt(administrator.hook(), SEND_TIMEOUT_MILLIS);
+        configure(admin);
+        admin.setInstanceName(SHARED_INSTANCE + administrator.instanceSuffix());
+        return admin;
+    }
+
+    User user() {
+        return user;
+    }
+
+    User administrator() {
+        return administrator;
     }
 
     String nameServers() {
@@ -149,12 +172,12 @@ final class Bench {
     }
 
     DefaultMQProducer producer() throws MQClientException {
-        return started(new DefaultMQProducer(name("producers")));
+        return started(new DefaultMQProducer(name("producers"), user.hook()));
     }
 
     /** A producer that writes traces. */
     DefaultMQProducer tracedProducer() throws MQClientException {
-        return started(new DefaultMQProducer(name("traced-producers"), true, null));
+        return started(new DefaultMQProducer(name("traced-producers"), user.hook(), true, null));
     }
 
     private DefaultMQProducer started(DefaultMQProducer producer) throws MQClientException {
@@ -167,7 +190,7 @@ final class Bench {
 
     TransactionMQProducer transactionProducer(TransactionListener listener)
             throws MQClientException {
-        TransactionMQProducer producer = new TransactionMQProducer(name("producers"));
+        TransactionMQProducer producer = new TransactionMQProducer(name("producers"), user.hook());
         configure(producer);
         producer.setTransactionListener(listener);
         producer.start();
@@ -182,7 +205,7 @@ final class Bench {
      */
     private void configure(ClientConfig client) {
         client.setNamesrvAddr(nameServers);
-        client.setInstanceName(SHARED_INSTANCE);
+        client.setInstanceName(SHARED_INSTANCE + user.instanceSuffix());
         client.setHeartbeatBrokerInterval(heartbeatMillis);
         client.setPollNameServerInterval(pollMillis);
     }
@@ -211,12 +234,15 @@ final class Bench {
 
     /** A push consumer that reads from the beginning; the caller subscribes and starts it. */
     DefaultMQPushConsumer pushConsumer(String group) {
-        return prepared(new DefaultMQPushConsumer(group));
+        return prepared(
+                new DefaultMQPushConsumer(group, user.hook(), new AllocateMessageQueueAveragely()));
     }
 
     /** The same, and it writes traces. */
     DefaultMQPushConsumer tracedPushConsumer(String group) {
-        return prepared(new DefaultMQPushConsumer(group, true, null));
+        return prepared(
+                new DefaultMQPushConsumer(
+                        group, user.hook(), new AllocateMessageQueueAveragely(), true, null));
     }
 
     private DefaultMQPushConsumer prepared(DefaultMQPushConsumer consumer) {
@@ -231,7 +257,7 @@ final class Bench {
     /** A started consumer of the kind that came before the lite one. */
     @SuppressWarnings("deprecation") // but used
     DefaultMQPullConsumer pullConsumer(String group) throws MQClientException {
-        DefaultMQPullConsumer consumer = new DefaultMQPullConsumer(group);
+        DefaultMQPullConsumer consumer = new DefaultMQPullConsumer(group, user.hook());
         configure(consumer);
         consumer.start();
         shutdowns.push(consumer::shutdown);
@@ -239,7 +265,7 @@ final class Bench {
     }
 
     DefaultLitePullConsumer litePullConsumer(String group) {
-        DefaultLitePullConsumer consumer = new DefaultLitePullConsumer(group);
+        DefaultLitePullConsumer consumer = new DefaultLitePullConsumer(group, user.hook());
         configure(consumer);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.setPullThreadNums(QUEUES_AT_MOST);

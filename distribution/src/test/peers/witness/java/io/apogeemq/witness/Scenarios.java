@@ -46,6 +46,8 @@ final class Scenarios {
         BY_NAME.put("read-trace", TraceScenarios::read);
         BY_NAME.put("transactions", TransactionScenarios::transactions);
         BY_NAME.put("transactions-endure", TransactionScenarios::endure);
+        BY_NAME.put("refused", AccessScenarios::refused);
+        BY_NAME.put("tool", AccessScenarios::tool);
         BY_NAME.put("members", MembersScenario::run);
         BY_NAME.put("rebalance", new RebalanceScenario());
         BY_NAME.put("endure", new EnduranceScenario());

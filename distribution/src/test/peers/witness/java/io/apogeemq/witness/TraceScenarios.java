@@ -95,7 +95,7 @@ final class TraceScenarios {
             QueryMsgTraceByIdSubCommand command = new QueryMsgTraceByIdSubCommand();
             Options options = command.buildCommandlineOptions(new Options());
             CommandLine line = new DefaultParser().parse(options, new String[] {"-i", id});
-            command.execute(line, options, null);
+            command.execute(line, options, bench.administrator().hook());
         } catch (Exception e) {
             return String.valueOf(e.getCause()); // not yet in the index
         } finally {

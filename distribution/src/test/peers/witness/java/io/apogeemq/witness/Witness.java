@@ -17,6 +17,8 @@ import java.util.concurrent.TimeUnit;
  * <pre>
  * arguments      name server list, then scenarios; with no scenario they are read from standard
  *                input, one a line, until its end
+ * standard in    @user NAME SECRET                   signs in later scenarios; alone: nobody does
+ *                @admin NAME SECRET                  the same for what prepares and inspects them
  * standard out   @ready
  *                @note SCENARIO what happened        any number, while it runs
  *                @pass SCENARIO what was seen        one of these two ends each scenario
@@ -29,6 +31,8 @@ public final class Witness {
     private final String nameServers;
     private final BufferedReader input;
     private final Deque<Runnable> shutdowns = new ArrayDeque<>(); // confined to the main thread
+    private User user = User.NOBODY; // confined to the main thread
+    private User administrator = User.NOBODY; // confined to the main thread
     private boolean isEverythingWell = true; // confined to the main thread
 
     private Witness(String nameServers, BufferedReader input) {
@@ -58,7 +62,11 @@ public final class Witness {
             return;
         }
         for (String line = input.readLine(); line != null; line = input.readLine()) {
-            if (!line.isBlank()) {
+            if (line.startsWith("@user")) {
+                user = User.of(line.split(" ", -1));
+            } else if (line.startsWith("@admin")) {
+                administrator = User.of(line.split(" ", -1));
+            } else if (!line.isBlank()) {
                 run(line.strip());
             }
         }
@@ -81,7 +89,8 @@ public final class Witness {
     }
 
     private String play(String name) throws Exception {
-        return Scenarios.byName(name).run(new Bench(name, nameServers, input, shutdowns));
+        return Scenarios.byName(name)
+                .run(new Bench(name, nameServers, input, shutdowns, user, administrator));
     }
 
     static synchronized void say(String line) {

@@ -1,0 +1,82 @@
+package io.apogeemq.witness;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.util.concurrent.Callable;
+import org.apache.rocketmq.client.consumer.DefaultMQPullConsumer;
+import org.apache.rocketmq.client.exception.MQBrokerException;
+import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
+import org.apache.rocketmq.tools.command.MQAdminStartup;
+
+/** What the peer's clients and its mqadmin see of access control. */
+final class AccessScenarios {
+    private static final int NO_PERMISSION = 16;
+
+    private AccessScenarios() {}
+
+    /** The user can neither send nor pull, and is told why. NameServers must give it routes. */
+    @SuppressWarnings("deprecation") // the only consumer that throws a refusal
+    static String refused(Bench bench) throws Exception {
+        String topic = bench.newTopic(1);
+        DefaultMQProducer producer = bench.producer();
+        DefaultMQPullConsumer consumer = bench.pullConsumer(bench.name("group"));
+        MessageQueue queue = producer.fetchPublishMessageQueues(topic).get(0);
+        Message message = new Message(topic, "x".getBytes(UTF_8));
+
+        String ofSend = refusal(() -> producer.send(message));
+        refusal(() -> consumer.pull(queue, "*", 0, 1));
+
+        DefaultMQAdminExt admin = bench.admin();
+        Expect.equal(0L, admin.maxOffset(queue), "messages in the queue");
+        return ofSend;
+    }
+
+    private static String refusal(Callable<?> request) {
+        Object answer;
+        try {
+            answer = request.call();
+        } catch (Exception e) {
+            for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+                if (cause instanceof MQBrokerException refused
+                        && refused.getResponseCode() == NO_PERMISSION) {
+                    return oneLine(refused.getErrorMessage());
+                }
+                if (cause instanceof MQClientException refused
+                        && refused.getCause() == null
+                        && refused.getResponseCode() == NO_PERMISSION) {
+                    return oneLine(refused.getErrorMessage());
+                }
+            }
+            throw new AssertionError("no refusal, but " + e, e);
+        }
+        throw new AssertionError("no refusal, but " + answer);
+    }
+
+    /** Runs the command line of mqadmin that is said, as the user, and tells what it prints. */
+    static String tool(Bench bench) throws Exception {
+        String[] words = (bench.nextLine() + " -n " + bench.nameServers()).split(" ", -1);
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        PrintStream both = new PrintStream(printed, true, UTF_8);
+        PrintStream out = System.out;
+        PrintStream err = System.err;
+        System.setOut(both);
+        System.setErr(both);
+        try {
+            MQAdminStartup.main0(words, bench.user().hook());
+        } finally {
+            System.setOut(out);
+            System.setErr(err);
+        }
+        return oneLine(printed.toString(UTF_8).replaceAll("(?m)^\\s+(at|\\.\\.\\.) .*", ""));
+    }
+
+    private static String oneLine(String text) {
+        return text.strip().replaceAll("\\s*\\n\\s*", " | ");
+    }
+}
