@@ -15,9 +15,11 @@ import io.apogeemq.broker.metrics.BrokerMetrics;
 import io.apogeemq.broker.replication.MemberStore;
 import io.apogeemq.broker.replication.StoreChanges;
 import io.apogeemq.broker.stats.BrokerStats;
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.concurrent.FailingTasks;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
@@ -103,9 +105,13 @@ public final class BrokerServer implements AutoCloseable {
     }
 
     /** A broker on another machine or file system, such as a simulated one. */
-    public BrokerServer(BrokerConfig configured, Machine machine, StoreFiles files) {
+    public BrokerServer(BrokerConfig configured, Machine runsOn, StoreFiles files) {
         RestoreMarker.requireAbsent(files, configured.store().rootDir());
-        this.machine = machine;
+        this.machine =
+                runsOn.signingWith(
+                        AccessConfig.of(configured.values())
+                                .innerCredentials()
+                                .orElse(Credentials.NONE));
         boolean anyPort = configured.identity().port() == 0;
         this.freePorts = anyPort ? FreePorts.reserve(configured.bindAddress()) : null;
         this.config = anyPort ? configured.onPort(freePorts.port()) : configured;

@@ -2,6 +2,7 @@ package io.apogeemq.broker;
 
 import io.apogeemq.broker.admin.BrokerAdminFeature;
 import io.apogeemq.broker.admin.GroupAdminFeature;
+import io.apogeemq.broker.admin.GuardFeature;
 import io.apogeemq.broker.admin.RoleChange;
 import io.apogeemq.broker.backup.BackupFeature;
 import io.apogeemq.broker.config.LiveConfig;
@@ -202,6 +203,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             delays);
 
             // Administration
+            new GuardFeature(host, config.bindAddress());
             new FailoverFeature(host, election);
             new BackupFeature(host, follower.tables());
             new BrokerAdminFeature(host, topics, stats, delays, follower, roles);

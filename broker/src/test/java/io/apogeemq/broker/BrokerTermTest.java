@@ -39,6 +39,7 @@ class BrokerTermTest {
                     GET_CONSUMER_LIST_BY_GROUP GET_MAX_OFFSET GET_MIN_OFFSET HEART_BEAT
                     LITE_PULL_MESSAGE LOCK_BATCH_MQ NOTIFY_BROKER_ROLE_CHANGED PULL_MESSAGE
                     QUERY_ASSIGNMENT QUERY_CONSUMER_OFFSET UNLOCK_BATCH_MQ UNREGISTER_CLIENT
+                    GET_ACCESS_STATE WHO_AM_I
                     UPDATE_CONSUMER_OFFSET
                     """);
     private static final Set<String> ANY_ROLE_ON_ADMIN =

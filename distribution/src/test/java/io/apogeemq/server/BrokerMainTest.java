@@ -142,7 +142,7 @@ class BrokerMainTest {
                 "listenPort=70000; 6; config key 'listenPort'",
                 "brokerRole=SLAVE; 6; a slave needs an id above 0",
                 "brokerId=1; 6; config key 'brokerId'",
-                "aclEnable=true; 6; access control is not supported in this release",
+                "aclEnable=true initAuthenticationUser=root; 6; config key 'initAuthenticationUser'",
                 "maxMessageSize=4m mappedFileSizeCommitLog=1m; 6; config key 'mappedFileSizeCommitLog'"
             })
     void saysInOneLineWhatIsWrong(String words, int exit, String complaint) {

@@ -3,6 +3,7 @@ package io.apogeemq.namesrv;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.remoting.access.SettingsChange;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.Reply;
@@ -57,6 +58,7 @@ final class ConfigProcessor {
             }
             changes.put(entry.key(), entry.value());
         }
+        SettingsChange.check(changes, NamesrvConfig.SCHEMA, live.config().values(), reply.rights());
         String remark = String.join("; ", apply(changes));
         if (remark.isEmpty()) {
             log.info("settings changed keys={}", changes.keySet());

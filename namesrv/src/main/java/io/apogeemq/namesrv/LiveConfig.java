@@ -17,14 +17,18 @@ import java.util.Optional;
  */
 final class LiveConfig {
     /** The settings and the rules derived from them, which processors need for each request. */
-    private record Current(NamesrvConfig config, RouteRules rules) {}
+    private record Current(NamesrvConfig config, RouteRules rules, boolean isAccessLogOnly) {
+        Current(NamesrvConfig config) {
+            this(config, config.routeRules(), config.access().isLogOnly());
+        }
+    }
 
     private final ConfigUpdates updates;
     private volatile Current current; // written by: admin
 
     LiveConfig(NamesrvConfig config) {
         this.updates = new ConfigUpdates(NamesrvConfig.SCHEMA, Optional.of(config.updatePath()));
-        this.current = new Current(config, config.routeRules());
+        this.current = new Current(config);
     }
 
     NamesrvConfig config() {
@@ -33,6 +37,10 @@ final class LiveConfig {
 
     RouteRules routeRules() {
         return current.rules();
+    }
+
+    boolean isAccessLogOnly() {
+        return current.isAccessLogOnly();
     }
 
     /** Changes settings, see {@link ConfigUpdates#apply}; returns warnings for the operator. */
@@ -47,7 +55,7 @@ final class LiveConfig {
                                         ? ControllerKeys.conflicts(values)
                                         : List.of());
         NamesrvConfig changed = config().with(outcome.values());
-        current = new Current(changed, changed.routeRules());
+        current = new Current(changed);
         return outcome.warnings();
     }
 }

@@ -17,6 +17,8 @@ import io.apogeemq.common.io.StateDirectory;
 import io.apogeemq.namesrv.controller.ControllerConfig;
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
 import io.apogeemq.namesrv.route.RouteRules;
+import io.apogeemq.remoting.access.AccessConfig;
+import io.apogeemq.remoting.access.AccessKeys;
 import io.apogeemq.remoting.server.ConnectionLimit;
 import io.apogeemq.remoting.server.ExporterKeys;
 import io.apogeemq.remoting.server.InFlightLimits;
@@ -35,6 +37,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * The settings of a name server and of a controller. Keys are RocketMQ's where the meaning is the same; keys for its
@@ -175,6 +178,8 @@ public final class NamesrvConfig {
                     .add(KV_CONFIG_PATH, CONFIG_STORE_PATH, CONFIG_BLACK_LIST, ConfigSchema.STRICT)
                     .section("Metrics and health")
                     .add(ExporterKeys.TYPE, METRICS_PORT, ExporterKeys.HOST, METRICS_LABEL)
+                    .section("Access control")
+                    .add(AccessKeys.shared())
                     .section("Controller")
                     .add(ControllerKeys.ENABLED, ControllerKeys.GROUP, ControllerKeys.PEERS)
                     .add(ControllerKeys.SELF, ControllerKeys.STORE_PATH)
@@ -250,13 +255,15 @@ public final class NamesrvConfig {
     private final ConfigValues values;
     private final Path home;
     private final Optional<Path> file; // given with -c
+    private final AccessConfig access;
 
     private NamesrvConfig(ConfigValues values, Path home, Optional<Path> file) {
         this.values = values;
         this.home = home;
         this.file = file;
+        this.access = access(values);
         if (hasController()) {
-            controller(() -> false); // reports a wrong group before anything starts
+            controller(() -> false, () -> false); // reports a wrong group before anything starts
         }
     }
 
@@ -329,6 +336,42 @@ public final class NamesrvConfig {
                         usual.maxUnsentBytes()));
     }
 
+    /** Who may do what. */
+    public AccessConfig access() {
+        return access;
+    }
+
+    /** Without any credentials the switches have no effect: not even a broker could register. */
+    private static AccessConfig access(ConfigValues values) {
+        boolean knowsNobody =
+                Stream.of(
+                                AccessKeys.INNER_CREDENTIALS,
+                                AccessKeys.INITIAL_USER,
+                                AccessKeys.TRUSTED_SERVER_ADDRESSES)
+                        .allMatch(key -> values.text(key).isEmpty());
+        return AccessConfig.of(
+                knowsNobody
+                        ? SCHEMA.update(
+                                values,
+                                Map.of(
+                                        AccessKeys.AUTHENTICATION_ENABLED.name(), "false",
+                                        AccessKeys.AUTHORIZATION_ENABLED.name(), "false"))
+                        : values);
+    }
+
+    /** Says so if access control is asked for, but stays off. */
+    public Optional<String> accessWarning() {
+        boolean isAskedFor =
+                values.bool(AccessKeys.AUTHENTICATION_ENABLED)
+                        || values.bool(AccessKeys.AUTHORIZATION_ENABLED);
+        return isAskedFor && !access.isEnabled()
+                ? Optional.of(
+                        "access control stays off until "
+                                + AccessKeys.INNER_CREDENTIALS
+                                + " is set")
+                : Optional.empty();
+    }
+
     /** Whether a controller runs beside the name server. */
     public boolean hasController() {
         return values.bool(ControllerKeys.ENABLED);
@@ -338,12 +381,13 @@ public final class NamesrvConfig {
      * The settings of the controller, inside this name server or on its own.
      *
      * @param allowsUnclean the current value of a setting that can change
+     * @param isLogOnly likewise
      * @throws ConfigException if the controller is no member of its group
      */
-    ControllerConfig controller(BooleanSupplier allowsUnclean) {
+    ControllerConfig controller(BooleanSupplier allowsUnclean, BooleanSupplier isLogOnly) {
         RaftConfig raft = ControllerKeys.raft(values, home);
         int port = ControllerKeys.port(raft.peers().get(raft.selfId()));
-        return new ControllerConfig(server(port), raft, allowsUnclean);
+        return new ControllerConfig(server(port), raft, allowsUnclean, access, isLogOnly);
     }
 
     boolean allowsUncleanElections() {

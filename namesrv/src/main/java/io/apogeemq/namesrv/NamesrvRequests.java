@@ -1,9 +1,13 @@
 package io.apogeemq.namesrv;
 
+import static io.apogeemq.remoting.access.Permission.ANYBODY;
+import static io.apogeemq.remoting.access.Permission.SERVER;
+import static io.apogeemq.remoting.access.Permission.SUPER_USER;
 import static io.apogeemq.remoting.code.RequestCode.ADD_WRITE_PERM_OF_BROKER;
 import static io.apogeemq.remoting.code.RequestCode.BROKER_HEARTBEAT;
 import static io.apogeemq.remoting.code.RequestCode.DELETE_KV_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.DELETE_TOPIC_IN_NAMESRV;
+import static io.apogeemq.remoting.code.RequestCode.GET_ACCESS_STATE;
 import static io.apogeemq.remoting.code.RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CLUSTER_INFO;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_MEMBER_GROUP;
@@ -22,6 +26,7 @@ import static io.apogeemq.remoting.code.RequestCode.REGISTER_BROKER;
 import static io.apogeemq.remoting.code.RequestCode.REGISTER_TOPIC_IN_NAMESRV;
 import static io.apogeemq.remoting.code.RequestCode.UNREGISTER_BROKER;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_NAMESRV_CONFIG;
+import static io.apogeemq.remoting.code.RequestCode.WHO_AM_I;
 import static io.apogeemq.remoting.code.RequestCode.WIPE_WRITE_PERM_OF_BROKER;
 
 import io.apogeemq.namesrv.kv.KvProcessor;
@@ -31,11 +36,15 @@ import io.apogeemq.namesrv.route.RegisterProcessor;
 import io.apogeemq.namesrv.route.RouteAdminProcessor;
 import io.apogeemq.namesrv.route.RouteProcessor;
 import io.apogeemq.namesrv.route.TopicListProcessor;
+import io.apogeemq.remoting.access.AccessRequests;
+import io.apogeemq.remoting.access.Guard;
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RequestTimes;
 import java.util.concurrent.Executor;
 
-/** Maps request codes to processors and threads; null means the io thread. */
+/** Maps request codes to processors, permissions and threads. A name server does not know the users of
+ * brokers, so whatever clients look up is open to anybody. */
 record NamesrvRequests(
         RouteProcessor routes,
         ClusterProcessor clusters,
@@ -46,32 +55,47 @@ record NamesrvRequests(
         KvProcessor kv,
         ConfigProcessor config) {
 
-    ProcessorTable table(Executor registry, Executor admin, RequestTimes times) {
-        return ProcessorTable.builder()
+    ProcessorTable table(
+            Guard guard,
+            AccessRequests access,
+            Executor registry,
+            Executor admin,
+            RequestTimes times) {
+        return ProcessorTable.guardedBy(guard)
                 .timedIn(times)
-                .on(GET_ROUTEINFO_BY_TOPIC, routes)
-                .on(GET_BROKER_CLUSTER_INFO, clusters::clusterInfo)
-                .on(GET_BROKER_MEMBER_GROUP, clusters::memberGroup)
-                .on(REGISTER_BROKER, brokers::register, registry)
-                .on(UNREGISTER_BROKER, brokers::unregister, registry)
-                .on(BROKER_HEARTBEAT, liveness::heartbeat)
-                .on(QUERY_DATA_VERSION, liveness::queryDataVersion)
-                .on(GET_ALL_TOPIC_LIST_FROM_NAMESERVER, topics::all, admin)
-                .on(GET_TOPICS_BY_CLUSTER, topics::ofCluster, admin)
-                .on(GET_SYSTEM_TOPIC_LIST_FROM_NS, topics::ofSystem, admin)
-                .on(GET_UNIT_TOPIC_LIST, topics::units, admin)
-                .on(GET_HAS_UNIT_SUB_TOPIC_LIST, topics::withUnitSubscription, admin)
-                .on(GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST, topics::withUnitSubscriptionOnly, admin)
-                .on(DELETE_TOPIC_IN_NAMESRV, routeAdmin::deleteTopic, registry)
-                .on(REGISTER_TOPIC_IN_NAMESRV, routeAdmin::registerTopic, registry)
-                .on(WIPE_WRITE_PERM_OF_BROKER, routeAdmin::wipeWritePermission, registry)
-                .on(ADD_WRITE_PERM_OF_BROKER, routeAdmin::addWritePermission, registry)
-                .on(PUT_KV_CONFIG, kv::put, admin)
-                .on(GET_KV_CONFIG, kv::get)
-                .on(DELETE_KV_CONFIG, kv::delete, admin)
-                .on(GET_KVLIST_BY_NAMESPACE, kv::list)
-                .on(GET_NAMESRV_CONFIG, config::get)
-                .on(UPDATE_NAMESRV_CONFIG, config::update, admin)
+                .on(GET_ROUTEINFO_BY_TOPIC, routes, ANYBODY)
+                .on(GET_BROKER_CLUSTER_INFO, clusters::clusterInfo, ANYBODY)
+                .on(GET_BROKER_MEMBER_GROUP, clusters::memberGroup, ANYBODY)
+                .on(REGISTER_BROKER, brokers::register, SERVER, registry)
+                .on(UNREGISTER_BROKER, brokers::unregister, SERVER, registry)
+                .on(BROKER_HEARTBEAT, liveness::heartbeat, SERVER)
+                .on(QUERY_DATA_VERSION, liveness::queryDataVersion, SERVER)
+                .on(GET_ALL_TOPIC_LIST_FROM_NAMESERVER, topics::all, ANYBODY, admin)
+                .on(GET_TOPICS_BY_CLUSTER, topics::ofCluster, ANYBODY, admin)
+                .on(GET_SYSTEM_TOPIC_LIST_FROM_NS, topics::ofSystem, ANYBODY, admin)
+                .on(GET_UNIT_TOPIC_LIST, topics::units, ANYBODY, admin)
+                .on(GET_HAS_UNIT_SUB_TOPIC_LIST, topics::withUnitSubscription, ANYBODY, admin)
+                .on(
+                        GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST,
+                        topics::withUnitSubscriptionOnly,
+                        ANYBODY,
+                        admin)
+                .on(DELETE_TOPIC_IN_NAMESRV, routeAdmin::deleteTopic, SUPER_USER, registry)
+                .on(REGISTER_TOPIC_IN_NAMESRV, routeAdmin::registerTopic, SUPER_USER, registry)
+                .on(
+                        WIPE_WRITE_PERM_OF_BROKER,
+                        routeAdmin::wipeWritePermission,
+                        SUPER_USER,
+                        registry)
+                .on(ADD_WRITE_PERM_OF_BROKER, routeAdmin::addWritePermission, SUPER_USER, registry)
+                .on(PUT_KV_CONFIG, kv::put, SUPER_USER, admin)
+                .on(GET_KV_CONFIG, kv::get, ANYBODY)
+                .on(DELETE_KV_CONFIG, kv::delete, SUPER_USER, admin)
+                .on(GET_KVLIST_BY_NAMESPACE, kv::list, ANYBODY)
+                .on(GET_NAMESRV_CONFIG, config::get, Permission.ANY_USER)
+                .on(UPDATE_NAMESRV_CONFIG, config::update, SUPER_USER, admin)
+                .on(GET_ACCESS_STATE, access::state, AccessRequests.STATE)
+                .on(WHO_AM_I, access::whoAmI, AccessRequests.WHO_AM_I)
                 .build();
     }
 }

@@ -23,6 +23,9 @@ import io.apogeemq.namesrv.route.RouteAdminProcessor;
 import io.apogeemq.namesrv.route.RouteProcessor;
 import io.apogeemq.namesrv.route.RouteTable;
 import io.apogeemq.namesrv.route.TopicListProcessor;
+import io.apogeemq.remoting.access.AccessRequests;
+import io.apogeemq.remoting.access.Guard;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.ExporterKeys;
 import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.server.PortUnavailable;
@@ -100,6 +103,17 @@ public final class NamesrvServer implements AutoCloseable {
 
     private void startParts() {
         LiveConfig live = new LiveConfig(config);
+        Guard guard =
+                part(
+                        "guard",
+                        () ->
+                                new Guard(
+                                        config.access(),
+                                        live::isAccessLogOnly,
+                                        "namesrv",
+                                        "",
+                                        Machine.of(loops, clock)),
+                        Guard::close);
         KvConfigs kv = part("kv-configs", this::openKvConfigs, none -> {});
         RegistryThread registry = part("registry", RegistryThread::new, RegistryThread::close);
         BoundedExecutor admin =
@@ -127,7 +141,7 @@ public final class NamesrvServer implements AutoCloseable {
         server =
                 part(
                         "server",
-                        () -> listen(requests, registry, admin, departures),
+                        () -> listen(requests, guard, registry, admin, departures),
                         NamesrvServer::stopServing);
         departures.checkEvery(config.scanInterval());
         Optional<ControllerServer> controller =
@@ -189,7 +203,10 @@ public final class NamesrvServer implements AutoCloseable {
     private static ControllerServer controller(
             LiveConfig live, ConfigProcessor settings, EventLoops loops) {
         return new ControllerServer(
-                live.config().controller(() -> live.config().allowsUncleanElections()),
+                live.config()
+                        .controller(
+                                () -> live.config().allowsUncleanElections(),
+                                live::isAccessLogOnly),
                 loops,
                 settings::get,
                 settings::update);
@@ -225,12 +242,17 @@ public final class NamesrvServer implements AutoCloseable {
 
     private RemotingServer listen(
             NamesrvRequests requests,
+            Guard guard,
             RegistryThread registry,
             BoundedExecutor admin,
             BrokerDepartures departures) {
+        var access = new AccessRequests(guard, config.server().bindAddress());
         RemotingServer listening =
                 new RemotingServer(
-                        config.server(), loops, requests.table(registry, admin, times), departures);
+                        config.server(),
+                        loops,
+                        requests.table(guard, access, registry, admin, times),
+                        departures);
         listening.start();
         return listening;
     }

@@ -6,6 +6,7 @@ import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.common.config.ConfigSetting;
+import io.apogeemq.remoting.access.SettingsChange;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
@@ -81,6 +82,7 @@ public final class BrokerAdmin {
                 return;
             }
         }
+        SettingsChange.check(changes, BrokerConfigKeys.SCHEMA, config.values(), reply.rights());
         if (changes.containsKey(RetentionKeys.FILE_RESERVED_TIME.name())
                 && reservedTime(changes).compareTo(MIN_RESERVED_TIME) < 0) {
             reply.fail(

@@ -12,6 +12,7 @@ import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -93,7 +94,9 @@ public final class ClientRelay {
         relay(
                 member,
                 RemotingCommand.request(
-                        RequestCode.CONSUME_MESSAGE_DIRECTLY, header, record(asked.msgId())),
+                        RequestCode.CONSUME_MESSAGE_DIRECTLY,
+                        header,
+                        record(asked.msgId(), reply.rights())),
                 reply);
     }
 
@@ -178,7 +181,7 @@ public final class ClientRelay {
                 "The Consumer <" + group + "> <" + clientId + "> not online");
     }
 
-    private byte[] record(String msgId) {
+    private byte[] record(String msgId, Rights rights) {
         Optional<MappedSlice> found = store.record(MessageId.parse(msgId).physicalOffset());
         if (found.isEmpty()) {
             throw new RequestRefused(
@@ -188,7 +191,7 @@ public final class ClientRelay {
                             + "' here");
         }
         try (MappedSlice slice = found.get()) {
-            return ViewMessageProcessor.forClients(slice);
+            return ViewMessageProcessor.forClients(slice, rights);
         }
     }
 

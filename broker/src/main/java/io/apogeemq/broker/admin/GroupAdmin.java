@@ -1,5 +1,6 @@
 package io.apogeemq.broker.admin;
 
+import static io.apogeemq.common.access.Action.CREATE;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.group.GroupConfigs;
@@ -10,6 +11,7 @@ import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.Quota;
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.group.DeleteSubscriptionGroupRequestHeader;
@@ -35,6 +37,27 @@ import org.slf4j.LoggerFactory;
  * <p>Threads: the admin executor; changes are answered when they are confirmed.
  */
 public final class GroupAdmin {
+    static final Permission CREATE_ONE =
+            Permission.changing(
+                    "Create on the group",
+                    (request, rights) -> {
+                        rights.requireGroup(
+                                SubscriptionGroupConfigJson.fromJson(request.bodyBytes())
+                                        .groupName(),
+                                List.of(CREATE));
+                    });
+
+    static final Permission CREATE_ALL =
+            Permission.changing(
+                    "Create on each group",
+                    (request, rights) -> {
+                        for (var group :
+                                SubscriptionGroupList.fromJson(request.bodyBytes())
+                                        .groupConfigList()) {
+                            rights.requireGroup(group.groupName(), List.of(CREATE));
+                        }
+                    });
+
     private static final Logger log = LoggerFactory.getLogger(GroupAdmin.class);
 
     private final GroupConfigs groups;

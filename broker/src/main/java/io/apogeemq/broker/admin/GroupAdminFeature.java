@@ -3,6 +3,11 @@ package io.apogeemq.broker.admin;
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.common.access.Action.DELETE;
+import static io.apogeemq.common.access.Action.GET;
+import static io.apogeemq.common.access.Action.SUB;
+import static io.apogeemq.common.access.Action.UPDATE;
+import static io.apogeemq.common.access.ResourceType.GROUP;
 import static io.apogeemq.remoting.code.RequestCode.CLONE_GROUP_OFFSET;
 import static io.apogeemq.remoting.code.RequestCode.CONSUME_MESSAGE_DIRECTLY;
 import static io.apogeemq.remoting.code.RequestCode.DELETE_SUBSCRIPTIONGROUP;
@@ -30,9 +35,11 @@ import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.offset.OffsetReset;
 import io.apogeemq.broker.pull.PullFeature;
+import io.apogeemq.broker.query.ViewMessageProcessor;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.store.MessageStore;
 
 /** What administrators see and change of groups: settings, connected clients, offsets. */
@@ -49,29 +56,98 @@ public final class GroupAdminFeature {
         ConsumerGroups consumers = groups.consumers();
 
         var admin = new GroupAdmin(groups.configs(), state.confirmations(), stats.counters());
-        host.serve(UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, admin::createOrUpdate, ADMIN, MASTER);
         host.serve(
-                UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST, admin::createOrUpdateAll, ADMIN, MASTER);
-        host.serve(DELETE_SUBSCRIPTIONGROUP, admin::delete, ADMIN, MASTER);
-        host.serve(GET_SUBSCRIPTIONGROUP_CONFIG, admin::show, ADMIN, ANY_ROLE);
-        host.serve(GET_ALL_SUBSCRIPTIONGROUP_CONFIG, admin::showAll, ADMIN, ANY_ROLE);
+                UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,
+                admin::createOrUpdate,
+                GroupAdmin.CREATE_ONE,
+                ADMIN,
+                MASTER);
+        host.serve(
+                UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST,
+                admin::createOrUpdateAll,
+                GroupAdmin.CREATE_ALL,
+                ADMIN,
+                MASTER);
+        host.serve(
+                DELETE_SUBSCRIPTIONGROUP,
+                admin::delete,
+                Permission.group("groupName", DELETE),
+                ADMIN,
+                MASTER);
+        host.serve(
+                GET_SUBSCRIPTIONGROUP_CONFIG,
+                admin::show,
+                Permission.group("group", SUB, GET),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                GET_ALL_SUBSCRIPTIONGROUP_CONFIG,
+                admin::showAll,
+                Permission.listing(GROUP).orServer(),
+                ADMIN,
+                ANY_ROLE);
 
         var clients = new ConnectionAdmin(consumers, groups.producers());
-        host.serve(GET_CONSUMER_CONNECTION_LIST, clients::consumers, ADMIN, ANY_ROLE);
-        host.serve(GET_PRODUCER_CONNECTION_LIST, clients::producers, ADMIN, ANY_ROLE);
-        host.serve(GET_ALL_PRODUCER_INFO, clients::allProducers, ADMIN, ANY_ROLE);
+        host.serve(
+                GET_CONSUMER_CONNECTION_LIST,
+                clients::consumers,
+                Permission.group("consumerGroup", SUB, GET),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                GET_PRODUCER_CONNECTION_LIST,
+                clients::producers,
+                Permission.cluster(GET),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                GET_ALL_PRODUCER_INFO,
+                clients::allProducers,
+                Permission.cluster(GET),
+                ADMIN,
+                ANY_ROLE);
 
         var relay =
                 new ClientRelay(
                         consumers, groups.configs(), topics.configs(), store, host.identity());
-        host.serve(GET_CONSUMER_RUNNING_INFO, relay::runningInfo, ADMIN, ANY_ROLE);
-        host.serve(CONSUME_MESSAGE_DIRECTLY, relay::consumeDirectly, ADMIN, ANY_ROLE);
-        host.serve(INVOKE_BROKER_TO_GET_CONSUMER_STATUS, relay::offsetsOfMembers, ADMIN, ANY_ROLE);
+        host.serve(
+                GET_CONSUMER_RUNNING_INFO,
+                relay::runningInfo,
+                Permission.group("consumerGroup", SUB, GET),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                CONSUME_MESSAGE_DIRECTLY,
+                relay::consumeDirectly,
+                Permission.group("consumerGroup", UPDATE).and(ViewMessageProcessor.PERMISSION),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                INVOKE_BROKER_TO_GET_CONSUMER_STATUS,
+                relay::offsetsOfMembers,
+                Permission.group("group", SUB, GET),
+                ADMIN,
+                ANY_ROLE);
 
         var progress = new ProgressAdmin(consumers, offsets.committed(), host.identity());
-        host.serve(QUERY_TOPIC_CONSUME_BY_WHO, progress::groupsOfTopic, ADMIN, ANY_ROLE);
-        host.serve(QUERY_TOPICS_BY_CONSUMER, progress::topicsOfGroup, ADMIN, ANY_ROLE);
-        host.serve(QUERY_SUBSCRIPTION_BY_CONSUMER, progress::subscription, ADMIN, ANY_ROLE);
+        host.serve(
+                QUERY_TOPIC_CONSUME_BY_WHO,
+                progress::groupsOfTopic,
+                Permission.topic(GET, SUB),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                QUERY_TOPICS_BY_CONSUMER,
+                progress::topicsOfGroup,
+                Permission.group("group", SUB, GET),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                QUERY_SUBSCRIPTION_BY_CONSUMER,
+                progress::subscription,
+                Permission.group("group", SUB, GET),
+                ADMIN,
+                ANY_ROLE);
 
         var queues =
                 new QueueAdmin(
@@ -81,8 +157,14 @@ public final class GroupAdminFeature {
                         store,
                         host.identity().brokerName(),
                         host.clock());
-        host.serve(QUERY_CONSUME_TIME_SPAN, queues::timeSpans, ADMIN, ANY_ROLE);
-        host.serve(QUERY_CONSUME_QUEUE, queues::entries, ADMIN, ANY_ROLE);
+        host.serve(
+                QUERY_CONSUME_TIME_SPAN,
+                queues::timeSpans,
+                Permission.group("group", SUB, GET),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                QUERY_CONSUME_QUEUE, queues::entries, Permission.topic(GET, SUB), ADMIN, ANY_ROLE);
 
         var reset =
                 new OffsetReset(
@@ -95,9 +177,29 @@ public final class GroupAdminFeature {
                         host.identity().brokerName(),
                         consumers,
                         pulls.longPolls()::wakeGroup);
-        host.serve(INVOKE_BROKER_TO_RESET_OFFSET, reset::reset, ADMIN, MASTER);
-        host.serve(PREVIEW_RESET_OFFSET, reset::previewReset, ADMIN, MASTER);
-        host.serve(CLONE_GROUP_OFFSET, reset::cloneGroup, ADMIN, MASTER);
-        host.serve(PREVIEW_CLONE_OFFSET, reset::previewClone, ADMIN, MASTER);
+        host.serve(
+                INVOKE_BROKER_TO_RESET_OFFSET,
+                reset::reset,
+                Permission.group("group", UPDATE).and(Permission.topic(SUB, GET, UPDATE)),
+                ADMIN,
+                MASTER);
+        host.serve(
+                PREVIEW_RESET_OFFSET,
+                reset::previewReset,
+                Permission.group("group", SUB, GET),
+                ADMIN,
+                MASTER);
+        host.serve(
+                CLONE_GROUP_OFFSET,
+                reset::cloneGroup,
+                Permission.group("destGroup", UPDATE).and(Permission.group("srcGroup", GET, SUB)),
+                ADMIN,
+                MASTER);
+        host.serve(
+                PREVIEW_CLONE_OFFSET,
+                reset::previewClone,
+                Permission.group("srcGroup", GET, SUB),
+                ADMIN,
+                MASTER);
     }
 }

@@ -1,7 +1,10 @@
 package io.apogeemq.broker.admin;
 
+import static io.apogeemq.common.access.Action.GET;
+import static io.apogeemq.common.access.Action.UPDATE;
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.VerifyFinding;
@@ -20,6 +23,16 @@ import org.slf4j.LoggerFactory;
  * <p>Threads: the admin executor.
  */
 public final class StoreAdmin {
+    static final Permission PERMISSION =
+            Permission.cluster(GET)
+                    .except(
+                            "to start or stop",
+                            request ->
+                                    !VerifyStoreRequestHeader.read(request.fields())
+                                            .action()
+                                            .equals(VerifyStoreRequestHeader.STATUS),
+                            Permission.cluster(UPDATE));
+
     private static final Logger log = LoggerFactory.getLogger(StoreAdmin.class);
 
     private final MessageStore store;

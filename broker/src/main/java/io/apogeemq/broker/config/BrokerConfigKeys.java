@@ -2,6 +2,7 @@ package io.apogeemq.broker.config;
 
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigSchema;
+import io.apogeemq.remoting.access.AccessKeys;
 import io.apogeemq.remoting.tls.TlsKeys;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.store.StoreConfig;
@@ -326,9 +327,6 @@ public final class BrokerConfigKeys {
      */
     public static final List<ConfigKey> UNSUPPORTED_SWITCHES =
             List.of(
-                    unsupported("aclEnable", "access control"),
-                    unsupported("authenticationEnabled", "access control"),
-                    unsupported("authorizationEnabled", "access control"),
                     byController("enableSlaveActingMaster", "a slave that acts as master"),
                     byController("enableDLegerCommitLog", "the DLedger log"));
 
@@ -381,6 +379,9 @@ public final class BrokerConfigKeys {
                         .add(PopKeys.all())
                         .section("Index of keys")
                         .add(IndexKeys.all())
+                        .section("Access control")
+                        .add(AccessKeys.shared())
+                        .add(AccessKeys.ACL_ENABLE)
                         .section("Metrics")
                         .add(MetricsKeys.all())
                         .section("Settings")
@@ -405,6 +406,10 @@ public final class BrokerConfigKeys {
                 .critical(BIND_ADDRESS, BROKER_PERMISSION, CONFIG_BLACK_LIST)
                 .critical(STORE_PATH_ROOT_DIR, STORE_PATH_COMMIT_LOG)
                 .critical(USE_TLS)
+                .critical(
+                        AccessKeys.ACL_ENABLE,
+                        AccessKeys.AUTHENTICATION_ENABLED,
+                        AccessKeys.AUTHORIZATION_ENABLED)
                 .critical(UNSUPPORTED_SWITCHES.toArray(ConfigKey[]::new));
     }
 
@@ -440,12 +445,6 @@ public final class BrokerConfigKeys {
         return text.isBlank()
                 ? Optional.of("a name; leave it out for the default")
                 : Optional.empty();
-    }
-
-    private static ConfigKey unsupported(String name, String what) {
-        return ConfigKey.bool(name)
-                .means(what + " is not supported in this release: leave it false")
-                .build();
     }
 
     private static ConfigKey byController(String name, String what) {

@@ -5,6 +5,7 @@ import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigProblem;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.message.RecordLayout;
+import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.store.StoreConfig;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +58,7 @@ public final class ConfigConflicts {
                             "this release has no log on several disks: use one directory"));
         }
         addSizes(values, problems);
+        problems.addAll(AccessConfig.problems(values));
         return problems;
     }
 

@@ -9,6 +9,7 @@ import io.apogeemq.common.config.ConfigUpdates;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.remoting.access.AccessKeys;
 import io.apogeemq.remoting.protocol.DataVersion;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ public final class LiveConfig {
     private volatile boolean autoCreateTopics;
     private volatile boolean autoCreateGroups;
     private volatile boolean notifiesGroupChanges;
+    private volatile boolean isAccessLogOnly;
 
     private volatile boolean isDrained; // written under the lock of the journal
 
@@ -88,6 +90,11 @@ public final class LiveConfig {
     /** Whether members of a group are notified of changes. */
     public boolean notifiesGroupChanges() {
         return notifiesGroupChanges;
+    }
+
+    /** Whether access control lets pass what it would refuse. */
+    public boolean isAccessLogOnly() {
+        return isAccessLogOnly;
     }
 
     /** All current settings. */
@@ -182,6 +189,7 @@ public final class LiveConfig {
 
     private void publish(ConfigValues current) {
         values = current;
+        isAccessLogOnly = current.bool(AccessKeys.LOG_ONLY);
         brokerPermission = current.intOf(BrokerConfigKeys.BROKER_PERMISSION);
         autoCreateTopics = current.bool(BrokerConfigKeys.AUTO_CREATE_TOPIC_ENABLE);
         autoCreateGroups = current.bool(BrokerConfigKeys.AUTO_CREATE_SUBSCRIPTION_GROUP);

@@ -2,8 +2,10 @@ package io.apogeemq.broker.copy;
 
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.PropertyScanner;
 import io.apogeemq.common.message.RecordLayout;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.append.HostAddress;
 import io.apogeemq.store.append.SourceOffset;
 import io.apogeemq.store.file.MappedSlice;
@@ -196,5 +198,19 @@ public final class SourceRecord {
     public String property(String name) {
         return PropertyScanner.text(
                 properties, 0, properties.length, name.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /**
+     * The topic that its producer sent it to. Only the broker writes to the topics in which messages
+     * wait, so only there the property is believed.
+     */
+    public String addressedTopic() {
+        boolean waits =
+                topic().equals(TopicName.SCHEDULE)
+                        || topic().equals(TopicName.TIMER_WHEEL)
+                        || topic().equals(TopicName.TRANSACTION_HALF)
+                        || topic().equals(TopicName.TRANSACTION_CHECK_EXHAUSTED);
+        String real = waits ? property(PropertyKeys.REAL_TOPIC) : "";
+        return real.isEmpty() ? topic() : real;
     }
 }

@@ -23,6 +23,7 @@ import io.apogeemq.broker.redrive.RedriveTargets;
 import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.topic.TopicFeature;
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.store.MessageStore;
 import java.util.List;
 import java.util.Optional;
@@ -97,10 +98,20 @@ public final class CopyJobFeature {
                                         groups,
                                         offsets,
                                         pulls.longPolls()::wakeGroup));
-        host.serve(COPY_JOB, processor.map(host::ifConfirmed), ADMIN, MASTER);
-        host.serve(DIVERT_BACKLOG, divert.map(host::ifConfirmed), ADMIN, MASTER);
-        host.serve(READ_FOR_COPY, host.ifConfirmed(source::read), ADMIN, MASTER);
-        host.serve(HOLD_FOR_COPY, host.ifConfirmed(source::hold), ADMIN, MASTER);
+        host.serve(
+                COPY_JOB,
+                processor.map(host::ifConfirmed),
+                CopyJobProcessor.PERMISSION,
+                ADMIN,
+                MASTER);
+        host.serve(
+                DIVERT_BACKLOG,
+                divert.map(host::ifConfirmed),
+                DivertProcessor.PERMISSION,
+                ADMIN,
+                MASTER);
+        host.serve(READ_FOR_COPY, host.ifConfirmed(source::read), Permission.SERVER, ADMIN, MASTER);
+        host.serve(HOLD_FOR_COPY, host.ifConfirmed(source::hold), Permission.SERVER, ADMIN, MASTER);
     }
 
     private CopyEngine engine(

@@ -1,5 +1,7 @@
 package io.apogeemq.broker.copyjob;
 
+import static io.apogeemq.common.access.Action.GET;
+import static io.apogeemq.common.access.Action.UPDATE;
 import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.CHECK;
 import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.FINISH;
 import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.FORGET;
@@ -13,6 +15,8 @@ import io.apogeemq.broker.copyrun.CopyEngine;
 import io.apogeemq.broker.copyrun.Job;
 import io.apogeemq.broker.copyrun.JobSpec;
 import io.apogeemq.broker.state.Confirmations;
+import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -22,6 +26,7 @@ import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopySizeHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +35,17 @@ import java.util.stream.Stream;
  * <p>Threads: the admin executor.
  */
 final class CopyJobProcessor implements RequestProcessor {
+    static final Permission PERMISSION =
+            Permission.cluster(GET)
+                    .except(
+                            "to start or end a job",
+                            request -> !CopyJobProcessor.isQuestion(request),
+                            Permission.cluster(UPDATE)
+                                    .and(
+                                            Permission.using(
+                                                    "to start one, Sub on its source and Pub on its target",
+                                                    CopyJobProcessor::requireTopics)));
+
     private final CopyEngine engine;
     private final HoldTable holds;
     private final CopyRules rules;
@@ -121,5 +137,18 @@ final class CopyJobProcessor implements RequestProcessor {
                                 .filter(hold -> name.isEmpty() || hold.job().equals(name))
                                 .toList())
                 .toJson();
+    }
+
+    private static boolean isQuestion(RemotingCommand request) {
+        return List.of(STATUS, SIZE, CHECK)
+                .contains(CopyJobRequestHeader.read(request.fields()).action());
+    }
+
+    private static void requireTopics(RemotingCommand request, Rights rights) {
+        if (CopyJobRequestHeader.read(request.fields()).action().equals(START)) {
+            CopyOrder order = CopyOrder.fromJson(request.bodyBytes());
+            rights.requireTopic(order.sourceTopic(), Rights.SUB);
+            rights.requireTopic(order.targetTopic(), Rights.PUB);
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.apogeemq.broker.copyjob;
 
 import static io.apogeemq.broker.copyjob.CopyRules.invalid;
+import static io.apogeemq.common.access.Action.UPDATE;
 
 import io.apogeemq.broker.copyrun.CopyEngine;
 import io.apogeemq.broker.copyrun.Job;
@@ -16,6 +17,8 @@ import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
@@ -42,6 +45,17 @@ import java.util.stream.Collectors;
  * <p>Threads: the admin executor.
  */
 final class DivertProcessor implements RequestProcessor {
+    static final Permission PERMISSION =
+            Permission.changing(
+                    "Update on both groups, Sub on the topic, and Pub on the target",
+                    (request, rights) -> {
+                        DivertOrder order = DivertOrder.fromJson(request.bodyBytes());
+                        rights.requireGroup(order.group(), List.of(UPDATE));
+                        rights.requireGroup(order.targetGroup(), List.of(UPDATE));
+                        rights.requireTopic(order.topic(), Rights.SUB);
+                        rights.requireTopic(order.targetTopic(), Rights.PUB);
+                    });
+
     private final CopyEngine engine;
     private final CopyRules rules;
     private final MessageStore store;

@@ -4,6 +4,8 @@ import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.broker.feature.RunsOn.IO;
+import static io.apogeemq.common.access.Action.GET;
+import static io.apogeemq.common.access.Action.PUB;
 import static io.apogeemq.remoting.code.RequestCode.GET_TIMER_CHECK_POINT;
 import static io.apogeemq.remoting.code.RequestCode.LIST_TIMERS;
 import static io.apogeemq.remoting.code.RequestCode.RECALL_MESSAGE;
@@ -12,6 +14,7 @@ import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.broker.send.SendConfig;
 import io.apogeemq.broker.topic.TopicFeature;
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.store.StoreConfig;
@@ -45,9 +48,14 @@ public final class DelayFeature {
                 timers().map(it -> new TimerAdmin(host.store(), it, host.identity().brokerName()));
         RequestProcessor progress =
                 admin.isPresent() ? admin.get()::progress : copiedProgress()::show;
-        host.serve(RECALL_MESSAGE, recall, IO, MASTER);
-        host.serve(LIST_TIMERS, admin.map(it -> it::list), ADMIN, MASTER);
-        host.serve(GET_TIMER_CHECK_POINT, progress, ADMIN, ANY_ROLE);
+        host.serve(RECALL_MESSAGE, recall, Permission.topic(PUB), IO, MASTER);
+        host.serve(LIST_TIMERS, admin.map(it -> it::list), Permission.topic(GET), ADMIN, MASTER);
+        host.serve(
+                GET_TIMER_CHECK_POINT,
+                progress,
+                Permission.cluster(GET).orServer(),
+                ADMIN,
+                ANY_ROLE);
     }
 
     private RecallProcessor newRecall(Timers timers, AckPolicy acks, SendConfig send) {

@@ -3,10 +3,12 @@ package io.apogeemq.broker.failover;
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.broker.feature.RunsOn.IO;
+import static io.apogeemq.common.access.Action.GET;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_EPOCH_CACHE;
 import static io.apogeemq.remoting.code.RequestCode.NOTIFY_BROKER_ROLE_CHANGED;
 
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.Reply;
@@ -20,8 +22,13 @@ public final class FailoverFeature {
         this.election = election;
         var epochs =
                 new EpochProcessor(host.identity(), host.store(), election.map(Election::epochs));
-        host.serve(GET_BROKER_EPOCH_CACHE, epochs, ADMIN, ANY_ROLE);
-        host.serve(NOTIFY_BROKER_ROLE_CHANGED, this::notice, IO, ANY_ROLE);
+        host.serve(
+                GET_BROKER_EPOCH_CACHE,
+                epochs,
+                Permission.cluster(GET).orServer(),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(NOTIFY_BROKER_ROLE_CHANGED, this::notice, Permission.SERVER, IO, ANY_ROLE);
     }
 
     /** Only the answer to a heartbeat counts: a notice may be old, and from anybody. */

@@ -6,6 +6,9 @@ import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Workers;
+import io.apogeemq.remoting.access.AccessConfig;
+import io.apogeemq.remoting.access.Guard;
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -51,7 +54,8 @@ public final class FeatureHost implements AutoCloseable {
     private final Caller client;
 
     private final Lifecycle lifecycle;
-    private final ProcessorTable.Builder requests = ProcessorTable.builder();
+    private final Guard guard;
+    private final ProcessorTable.GuardedBuilder requests;
     private final List<Consumer<Connection>> disconnects = new ArrayList<>();
     private final List<PeriodicTask> periodic = new ArrayList<>();
     private boolean hasPorts;
@@ -74,6 +78,15 @@ public final class FeatureHost implements AutoCloseable {
         this.admin = machine.workers("admin", ADMIN_THREADS, QUEUED_WORK);
         this.coldRead = machine.workers("cold-read", COLD_READ_THREADS, QUEUED_WORK);
         this.client = machine.client();
+        this.guard =
+                new Guard(
+                        AccessConfig.of(live.values()),
+                        live::isAccessLogOnly,
+                        identity.brokerName() + "@" + identity.address(),
+                        identity.clusterName(),
+                        machine);
+        this.requests = ProcessorTable.guardedBy(guard);
+        onStop("audit log", guard);
         onStop("scheduler", scheduler::shutdownNow);
         onStop("admin", admin);
         onStop("cold reads", coldRead);
@@ -132,6 +145,11 @@ public final class FeatureHost implements AutoCloseable {
         return client;
     }
 
+    /** Checks who sends a request, before its handler gets it. */
+    public Guard guard() {
+        return guard;
+    }
+
     /** Builds a part that only a master has. */
     public <T> Optional<T> onMaster(Supplier<T> part) {
         return isMaster ? Optional.of(part.get()) : Optional.empty();
@@ -140,23 +158,28 @@ public final class FeatureHost implements AutoCloseable {
     // ---- what features declare
 
     /** Declares a request. Codes that no feature declares are unsupported. */
-    public void serve(int code, RequestProcessor handler, RunsOn thread, Roles roles) {
-        serve(code, Optional.of(handler), thread, roles);
+    public void serve(
+            int code, RequestProcessor handler, Permission permission, RunsOn thread, Roles roles) {
+        serve(code, Optional.of(handler), permission, thread, roles);
     }
 
     /** The same for a handler that exists only in these roles, see {@link #onMaster}. */
     public void serve(
-            int code, Optional<? extends RequestProcessor> handler, RunsOn thread, Roles roles) {
+            int code,
+            Optional<? extends RequestProcessor> handler,
+            Permission permission,
+            RunsOn thread,
+            Roles roles) {
         if (hasPorts) {
             throw new IllegalStateException(
                     "request code " + code + " comes too late, list its feature before the ports");
         }
         if (!isAmong(roles)) {
-            requests.on(code, FeatureHost::refuseAsSlave);
+            requests.on(code, FeatureHost::refuseAsSlave, permission);
         } else if (thread == RunsOn.IO) {
-            requests.on(code, handler.orElseThrow());
+            requests.on(code, handler.orElseThrow(), permission);
         } else {
-            requests.on(code, handler.orElseThrow(), admin);
+            requests.on(code, handler.orElseThrow(), permission, admin);
         }
     }
 

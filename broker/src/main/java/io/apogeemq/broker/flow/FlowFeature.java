@@ -53,7 +53,8 @@ public final class FlowFeature {
         host.every(EXPIRY_INTERVAL, "read-quotas", reads::expire);
 
         var pauses = new PauseProcessor(groups.configs(), state.confirmations(), host.isMaster());
-        host.serve(UPDATE_AND_GET_GROUP_FORBIDDEN, pauses, ADMIN, ANY_ROLE);
+        host.serve(
+                UPDATE_AND_GET_GROUP_FORBIDDEN, pauses, PauseProcessor.PERMISSION, ADMIN, ANY_ROLE);
     }
 
     /**

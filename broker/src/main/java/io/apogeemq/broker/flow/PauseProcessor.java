@@ -1,9 +1,14 @@
 package io.apogeemq.broker.flow;
 
+import static io.apogeemq.common.access.Action.GET;
+import static io.apogeemq.common.access.Action.SUB;
+import static io.apogeemq.common.access.Action.UPDATE;
+
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
@@ -23,6 +28,13 @@ import org.slf4j.LoggerFactory;
  * <p>Threads: the admin executor; a change is answered when it is confirmed.
  */
 final class PauseProcessor implements RequestProcessor {
+    static final Permission PERMISSION =
+            Permission.group("group", SUB, GET)
+                    .except(
+                            "to pause or resume",
+                            request -> !request.fields().stringOr("readable", "").isEmpty(),
+                            Permission.group("group", UPDATE));
+
     private static final Logger log = LoggerFactory.getLogger(PauseProcessor.class);
 
     private final GroupConfigs groups;

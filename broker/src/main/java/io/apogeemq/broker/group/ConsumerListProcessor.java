@@ -3,6 +3,8 @@ package io.apogeemq.broker.group;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.filter.FilterTable;
+import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -20,6 +22,17 @@ import java.util.List;
  * <p>Threads: io; does not block.
  */
 public final class ConsumerListProcessor {
+    static final Permission CHECK_CONFIG =
+            Permission.using(
+                    "Sub on the topic",
+                    (request, rights) -> {
+                        rights.requireTopic(
+                                CheckClientConfigBody.fromJson(request.bodyBytes())
+                                        .subscriptionData()
+                                        .topic(),
+                                Rights.SUB);
+                    });
+
     private final ConsumerGroups consumers;
     private final FilterTable filters;
 

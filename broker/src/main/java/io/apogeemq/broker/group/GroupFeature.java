@@ -2,6 +2,8 @@ package io.apogeemq.broker.group;
 
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.RunsOn.IO;
+import static io.apogeemq.common.access.Action.GET;
+import static io.apogeemq.common.access.Action.SUB;
 import static io.apogeemq.remoting.code.RequestCode.CHECK_CLIENT_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.GET_CONSUMER_LIST_BY_GROUP;
 import static io.apogeemq.remoting.code.RequestCode.HEART_BEAT;
@@ -17,6 +19,8 @@ import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.protocol.group.QueryAssignmentRequestBody;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +28,14 @@ import java.util.function.Supplier;
 
 /** Groups of clients: their settings, connected members, filters and queue locks. */
 public final class GroupFeature {
+    private static final Permission ASSIGNMENT =
+            Permission.using(
+                    "Sub on the group, and Sub on the topic",
+                    (request, rights) -> {
+                        var asked = QueryAssignmentRequestBody.fromJson(request.bodyBytes());
+                        rights.requireConsuming(asked.consumerGroup(), asked.topic());
+                    });
+
     private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
     private static final Duration CLEANING_INTERVAL = Duration.ofMinutes(1);
 
@@ -61,11 +73,26 @@ public final class GroupFeature {
                         consumers(),
                         modes(),
                         TopicRoutes.ofNameServers(nameServers, host.client()));
-        host.serve(HEART_BEAT, clients::heartbeat, IO, ANY_ROLE);
-        host.serve(UNREGISTER_CLIENT, clients::unregister, IO, ANY_ROLE);
-        host.serve(GET_CONSUMER_LIST_BY_GROUP, members::list, IO, ANY_ROLE);
-        host.serve(CHECK_CLIENT_CONFIG, members::checkConfig, IO, ANY_ROLE);
-        host.serve(QUERY_ASSIGNMENT, rebalance::assign, IO, ANY_ROLE);
+        host.serve(HEART_BEAT, clients::heartbeat, HeartbeatProcessor.HEARTBEAT, IO, ANY_ROLE);
+        host.serve(
+                UNREGISTER_CLIENT,
+                clients::unregister,
+                HeartbeatProcessor.UNREGISTER,
+                IO,
+                ANY_ROLE);
+        host.serve(
+                GET_CONSUMER_LIST_BY_GROUP,
+                members::list,
+                Permission.group("consumerGroup", SUB, GET),
+                IO,
+                ANY_ROLE);
+        host.serve(
+                CHECK_CLIENT_CONFIG,
+                members::checkConfig,
+                ConsumerListProcessor.CHECK_CONFIG,
+                IO,
+                ANY_ROLE);
+        host.serve(QUERY_ASSIGNMENT, rebalance::assign, ASSIGNMENT, IO, ANY_ROLE);
 
         var unused =
                 new UnusedGroups(

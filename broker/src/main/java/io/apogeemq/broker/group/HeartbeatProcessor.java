@@ -7,6 +7,8 @@ import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
@@ -33,6 +35,30 @@ import org.slf4j.LoggerFactory;
  * <p>Threads: io; does not block.
  */
 public final class HeartbeatProcessor {
+    static final Permission HEARTBEAT =
+            Permission.using(
+                    "any user; for each consumer, Sub on the group and on its topics",
+                    (request, rights) -> {
+                        for (ConsumerData consumer :
+                                HeartbeatData.fromJson(request.bodyBytes()).consumerDataSet()) {
+                            rights.requireGroup(consumer.groupName(), Rights.SUB);
+                            consumer.subscriptionDataSet()
+                                    .forEach(it -> rights.requireTopic(it.topic(), Rights.SUB));
+                        }
+                    });
+
+    static final Permission UNREGISTER =
+            Permission.using(
+                    "any user; for a consumer, Sub on the group",
+                    (request, rights) -> {
+                        String group =
+                                UnregisterClientRequestHeader.read(request.fields())
+                                        .consumerGroup();
+                        if (!group.isEmpty()) {
+                            rights.requireGroup(group, Rights.SUB);
+                        }
+                    });
+
     private static final Logger log = LoggerFactory.getLogger(HeartbeatProcessor.class);
 
     private static final boolean SUPPORTS_V2 = true;

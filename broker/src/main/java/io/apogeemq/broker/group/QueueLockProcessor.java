@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
@@ -21,6 +23,16 @@ import java.util.List;
  * <p>Threads: io; does not block.
  */
 public final class QueueLockProcessor {
+    public static final Permission PERMISSION =
+            Permission.using(
+                    "Sub on the group, and Sub on each topic",
+                    (request, rights) -> {
+                        var asked = LockBatchRequestBody.fromJson(request.bodyBytes());
+                        rights.requireGroup(asked.consumerGroup(), Rights.SUB);
+                        asked.mqSet()
+                                .forEach(queue -> rights.requireTopic(queue.topic(), Rights.SUB));
+                    });
+
     private static final int MAX_NAME_CHARS = 1024;
 
     private final QueueLocks locks;

@@ -2,6 +2,8 @@ package io.apogeemq.broker.inspect;
 
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.common.access.Action.GET;
+import static io.apogeemq.common.access.Action.SUB;
 import static io.apogeemq.remoting.code.RequestCode.INSPECT_BROKER;
 import static io.apogeemq.remoting.code.RequestCode.INSPECT_GROUP;
 
@@ -12,6 +14,7 @@ import io.apogeemq.broker.lag.LagFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
@@ -54,11 +57,13 @@ public final class InspectFeature {
                     var header = GetConsumerConnectionListRequestHeader.read(request.fields());
                     answer(reply, group.inspect(header.consumerGroup()));
                 },
+                Permission.group("consumerGroup", SUB, GET),
                 ADMIN,
                 ANY_ROLE);
         host.serve(
                 INSPECT_BROKER,
                 (request, reply) -> answer(reply, broker.inspect()),
+                Permission.cluster(GET),
                 ADMIN,
                 ANY_ROLE);
     }

@@ -2,6 +2,9 @@ package io.apogeemq.broker.lag;
 
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.common.access.Action.GET;
+import static io.apogeemq.common.access.Action.SUB;
+import static io.apogeemq.common.access.ResourceType.GROUP;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CONSUME_STATS;
 import static io.apogeemq.remoting.code.RequestCode.GET_CONSUME_STATS;
 import static io.apogeemq.remoting.code.RequestCode.GET_LAG;
@@ -15,6 +18,8 @@ import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.protocol.lag.GetLagRequestHeader;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +29,20 @@ import java.util.function.BiFunction;
 
 /** Tells how far groups are behind. */
 public final class LagFeature {
+    private static final Permission LAG =
+            Permission.using(
+                    "Sub or Get on the group, or else on the topic; without both, as LIST_GROUP_SUMMARIES",
+                    (request, rights) -> {
+                        var asked = GetLagRequestHeader.read(request.fields());
+                        if (!asked.group().isEmpty()) {
+                            rights.requireGroup(asked.group(), List.of(SUB, GET));
+                        } else if (!asked.topic().isEmpty()) {
+                            rights.requireTopic(asked.topic(), List.of(SUB, GET));
+                        } else {
+                            rights.requireListing(GROUP);
+                        }
+                    });
+
     private static final Duration COUNT_INTERVAL = Duration.ofSeconds(1);
 
     private final LagCalculator calculator;
@@ -57,14 +76,25 @@ public final class LagFeature {
                         topics.configs(),
                         stats.counters(),
                         host.identity());
-        host.serve(GET_LAG, requests::lag, ADMIN, ANY_ROLE);
-        host.serve(GET_CONSUME_STATS, requests::consumeStats, ADMIN, ANY_ROLE);
-        host.serve(GET_BROKER_CONSUME_STATS, requests::consumeStatsOfAll, ADMIN, ANY_ROLE);
+        host.serve(GET_LAG, requests::lag, LAG, ADMIN, ANY_ROLE);
+        host.serve(
+                GET_CONSUME_STATS,
+                requests::consumeStats,
+                Permission.group("consumerGroup", SUB, GET),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                GET_BROKER_CONSUME_STATS,
+                requests::consumeStatsOfAll,
+                Permission.cluster(GET),
+                ADMIN,
+                ANY_ROLE);
 
         var summaries =
                 new GroupSummaryRequests(
                         calculator, groups, topics.configs(), host.store(), stats.counters());
-        host.serve(LIST_GROUP_SUMMARIES, summaries::list, ADMIN, ANY_ROLE);
+        host.serve(
+                LIST_GROUP_SUMMARIES, summaries::list, Permission.listing(GROUP), ADMIN, ANY_ROLE);
     }
 
     /** The backlogs of all groups; may wait for the disk. */

@@ -24,8 +24,8 @@ public final class LockFeature {
         var locks =
                 new QueueLockProcessor(
                         groups.locks(), keeper, topics.configs(), host.identity().brokerName());
-        host.serve(LOCK_BATCH_MQ, locks::lock, IO, ANY_ROLE);
-        host.serve(UNLOCK_BATCH_MQ, locks::unlock, IO, ANY_ROLE);
+        host.serve(LOCK_BATCH_MQ, locks::lock, QueueLockProcessor.PERMISSION, IO, ANY_ROLE);
+        host.serve(UNLOCK_BATCH_MQ, locks::unlock, QueueLockProcessor.PERMISSION, IO, ANY_ROLE);
     }
 
     private static LockKeeper keeper(FeatureHost host, QueueLocks locks, Supplier<AckPolicy> acks) {

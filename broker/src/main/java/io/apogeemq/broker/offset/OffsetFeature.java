@@ -3,6 +3,9 @@ package io.apogeemq.broker.offset;
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.broker.feature.RunsOn.IO;
+import static io.apogeemq.common.access.Action.GET;
+import static io.apogeemq.common.access.Action.PUB;
+import static io.apogeemq.common.access.Action.SUB;
 import static io.apogeemq.remoting.code.RequestCode.FORWARD_COMMITS;
 import static io.apogeemq.remoting.code.RequestCode.GET_EARLIEST_MSG_STORETIME;
 import static io.apogeemq.remoting.code.RequestCode.GET_MAX_OFFSET;
@@ -19,6 +22,7 @@ import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.group.GroupName;
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.store.MessageStore;
 import java.time.Duration;
 import java.util.HashSet;
@@ -85,13 +89,33 @@ public final class OffsetFeature {
                         store,
                         host.admin(),
                         host.clock());
-        host.serve(QUERY_CONSUMER_OFFSET, offsets::query, IO, ANY_ROLE);
-        host.serve(UPDATE_CONSUMER_OFFSET, offsets::update, IO, ANY_ROLE);
-        host.serve(FORWARD_COMMITS, forwarded, ADMIN, Roles.FOLLOWED);
-        host.serve(GET_MIN_OFFSET, offsets::min, IO, ANY_ROLE);
-        host.serve(GET_MAX_OFFSET, host.ifConfirmed(offsets::max), IO, ANY_ROLE);
-        host.serve(SEARCH_OFFSET_BY_TIMESTAMP, host.ifConfirmed(offsets::search), ADMIN, ANY_ROLE);
-        host.serve(GET_EARLIEST_MSG_STORETIME, offsets::earliest, ADMIN, ANY_ROLE);
+        host.serve(
+                QUERY_CONSUMER_OFFSET,
+                offsets::query,
+                Permission.group("consumerGroup", SUB, GET).and(Permission.topic(SUB, GET)),
+                IO,
+                ANY_ROLE);
+        host.serve(UPDATE_CONSUMER_OFFSET, offsets::update, Permission.consuming(), IO, ANY_ROLE);
+        host.serve(FORWARD_COMMITS, forwarded, Permission.SERVER, ADMIN, Roles.FOLLOWED);
+        host.serve(GET_MIN_OFFSET, offsets::min, Permission.topic(PUB, SUB, GET), IO, ANY_ROLE);
+        host.serve(
+                GET_MAX_OFFSET,
+                host.ifConfirmed(offsets::max),
+                Permission.topic(PUB, SUB, GET),
+                IO,
+                ANY_ROLE);
+        host.serve(
+                SEARCH_OFFSET_BY_TIMESTAMP,
+                host.ifConfirmed(offsets::search),
+                Permission.topic(PUB, SUB, GET),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                GET_EARLIEST_MSG_STORETIME,
+                offsets::earliest,
+                Permission.topic(PUB, SUB, GET),
+                ADMIN,
+                ANY_ROLE);
     }
 
     public ConsumerOffsets committed() {

@@ -4,6 +4,9 @@ import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.broker.feature.RunsOn.IO;
+import static io.apogeemq.common.access.Action.SUB;
+import static io.apogeemq.common.access.Action.UPDATE;
+import static io.apogeemq.common.access.ResourceType.GROUP;
 import static io.apogeemq.remoting.code.RequestCode.ACK_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.BATCH_ACK_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.CHANGE_MESSAGE_INVISIBLETIME;
@@ -31,9 +34,12 @@ import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.pop.BatchAckBody;
 import io.apogeemq.remoting.protocol.pop.RequestMode;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.server.Reply;
@@ -48,6 +54,17 @@ import java.util.stream.Stream;
 
 /** Leases messages to consumers that pop. A slave only keeps the table. */
 public final class PopFeature {
+    private static final Permission BATCH_ACK =
+            Permission.using(
+                    "Sub on each group",
+                    (request, rights) ->
+                            BatchAckBody.fromJson(request.bodyBytes())
+                                    .acks()
+                                    .forEach(
+                                            ack ->
+                                                    rights.requireGroup(
+                                                            ack.consumerGroup(), Rights.SUB)));
+
     /** A group counts as popping for so long after its last pop. */
     private static final long ACTIVE_MILLIS = Duration.ofMinutes(2).toMillis();
 
@@ -104,15 +121,39 @@ public final class PopFeature {
         var receipts = new ReceiptProcessor(popped, topics, host.store(), clock);
         var setMode = new ModeProcessor(needs.state, topics, needs.groups, popped, table);
         Optional<NotificationProcessor> watching = serving.map(Serving::notifications);
-        host.serve(POP_MESSAGE, serving.map(Serving::pops), IO, MASTER);
-        host.serve(ACK_MESSAGE, receipts::acknowledge, IO, MASTER);
-        host.serve(BATCH_ACK_MESSAGE, receipts::acknowledgeAll, IO, MASTER);
-        host.serve(CHANGE_MESSAGE_INVISIBLETIME, receipts::change, IO, MASTER);
+        host.serve(POP_MESSAGE, serving.map(Serving::pops), Permission.consuming(), IO, MASTER);
         host.serve(
-                NOTIFICATION, watching.<RequestProcessor>map(it -> it::notification), IO, MASTER);
-        host.serve(POLLING_INFO, watching.<RequestProcessor>map(it -> it::pollingInfo), IO, MASTER);
-        host.serve(SET_MESSAGE_REQUEST_MODE, setMode, ADMIN, MASTER);
-        host.serve(GET_ALL_MESSAGE_REQUEST_MODE, this::showModes, ADMIN, ANY_ROLE);
+                ACK_MESSAGE,
+                receipts::acknowledge,
+                Permission.group("consumerGroup", SUB),
+                IO,
+                MASTER);
+        host.serve(BATCH_ACK_MESSAGE, receipts::acknowledgeAll, BATCH_ACK, IO, MASTER);
+        host.serve(
+                CHANGE_MESSAGE_INVISIBLETIME,
+                receipts::change,
+                Permission.group("consumerGroup", SUB),
+                IO,
+                MASTER);
+        host.serve(
+                NOTIFICATION,
+                watching.<RequestProcessor>map(it -> it::notification),
+                Permission.consuming(),
+                IO,
+                MASTER);
+        host.serve(
+                POLLING_INFO,
+                watching.<RequestProcessor>map(it -> it::pollingInfo),
+                Permission.consuming(),
+                IO,
+                MASTER);
+        host.serve(SET_MESSAGE_REQUEST_MODE, setMode, Permission.cluster(UPDATE), ADMIN, MASTER);
+        host.serve(
+                GET_ALL_MESSAGE_REQUEST_MODE,
+                this::showModes,
+                Permission.listing(GROUP).orServer(),
+                ADMIN,
+                ANY_ROLE);
     }
 
     private Serving lead(FeatureHost host, Needs needs) {

@@ -11,6 +11,7 @@ import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
+import io.apogeemq.remoting.access.Permission;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -59,8 +60,8 @@ public final class PullFeature {
         host.live().onChange(() -> pulls.change(config.get()));
         stats.addStatusRows(
                 () -> Map.of("apogee.pullsThrottled", String.valueOf(pulls.throttled())));
-        host.serve(PULL_MESSAGE, pulls, IO, ANY_ROLE);
-        host.serve(LITE_PULL_MESSAGE, pulls, IO, ANY_ROLE);
+        host.serve(PULL_MESSAGE, pulls, Permission.consuming(), IO, ANY_ROLE);
+        host.serve(LITE_PULL_MESSAGE, pulls, Permission.consuming(), IO, ANY_ROLE);
     }
 
     /** Who may read what. */

@@ -399,6 +399,10 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     public void resume(Pull waited, Duration left) {
         Pull pull = waited.afterWait();
         try {
+            // The user may have been revoked during the wait.
+            waited.reply()
+                    .rights()
+                    .requireConsuming(waited.header().consumerGroup(), waited.header().topic());
             EntryFilter filter = checks.currentFilter(waited);
             if (isRedirected(waited)) {
                 return;

@@ -12,7 +12,17 @@ public final class QueryFeature {
     public QueryFeature(FeatureHost host) {
         var byId = new ViewMessageProcessor(host.store());
         var byKey = new QueryMessageProcessor(host.store());
-        host.serve(VIEW_MESSAGE_BY_ID, host.ifConfirmed(byId::view), ADMIN, ANY_ROLE);
-        host.serve(QUERY_MESSAGE, host.ifConfirmed(byKey::query), ADMIN, ANY_ROLE);
+        host.serve(
+                VIEW_MESSAGE_BY_ID,
+                host.ifConfirmed(byId::view),
+                ViewMessageProcessor.PERMISSION,
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                QUERY_MESSAGE,
+                host.ifConfirmed(byKey::query),
+                QueryMessageProcessor.PERMISSION,
+                ADMIN,
+                ANY_ROLE);
     }
 }

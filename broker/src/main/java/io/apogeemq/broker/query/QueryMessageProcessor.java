@@ -2,6 +2,7 @@ package io.apogeemq.broker.query;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.query.QueryMessageRequestHeader;
@@ -21,6 +22,12 @@ import java.util.Optional;
  * <p>Threads: the admin executor.
  */
 public final class QueryMessageProcessor {
+    static final Permission PERMISSION =
+            Permission.using(
+                    "Sub or Get on the topic",
+                    (request, rights) -> {
+                        rights.requireReading(request.fields().requireString("topic"));
+                    });
 
     /** Upper limit of the requested number. */
     private static final int MAX_MESSAGES = 64;

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.broker.copy.SourceRecord;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.query.ViewMessageRequestHeader;
@@ -21,17 +23,20 @@ import java.util.Optional;
  * <p>Threads: the admin executor.
  */
 public final class ViewMessageProcessor {
+    public static final Permission PERMISSION = Permission.ofMessage("Sub or Get");
+
     private final MessageReads store;
 
     public ViewMessageProcessor(MessageReads store) {
         this.store = requireNonNull(store, "store");
     }
 
-    /** A copy of a record. One of the journal gets zeros for its body, since tables may hold secrets; tools that walk the log need its length. */
-    public static byte[] forClients(MappedSlice slice) {
+    /** A copy of a record, for whoever may read its topic. One of the journal gets zeros for its body, since tables may hold secrets; tools that walk the log need its length. */
+    public static byte[] forClients(MappedSlice slice, Rights rights) {
+        SourceRecord record = SourceRecord.of(slice);
+        rights.requireReadingStored(record.addressedTopic());
         byte[] bytes = new byte[slice.length()];
         slice.buffer().get(0, bytes);
-        SourceRecord record = SourceRecord.of(slice);
         if (record.topic().equals(TopicName.BROKER_STATE)) {
             int body =
                     RecordLayout.headerBytes(
@@ -54,7 +59,7 @@ public final class ViewMessageProcessor {
         }
         byte[] record;
         try (MappedSlice slice = found.get()) {
-            record = forClients(slice);
+            record = forClients(slice, reply.rights());
         }
         reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, record));
     }

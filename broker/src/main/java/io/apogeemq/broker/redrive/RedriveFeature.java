@@ -23,7 +23,12 @@ public final class RedriveFeature {
             RedriveTargets targets,
             Supplier<AckPolicy> acks) {
         var processor = engine.map(it -> build(host, it, targets, acks.get()));
-        host.serve(REDRIVE_DEAD_LETTERS, processor.map(it -> it::redrive), ADMIN, MASTER);
+        host.serve(
+                REDRIVE_DEAD_LETTERS,
+                processor.map(it -> it::redrive),
+                RedriveProcessor.PERMISSION,
+                ADMIN,
+                MASTER);
     }
 
     private static RedriveProcessor build(

@@ -1,6 +1,13 @@
 package io.apogeemq.broker.redrive;
 
+import static io.apogeemq.common.access.Action.GET;
+import static io.apogeemq.common.access.Action.SUB;
+import static io.apogeemq.common.access.Action.UPDATE;
+
 import io.apogeemq.broker.send.AckPolicy;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.redrive.RedriveList;
@@ -20,6 +27,18 @@ import org.slf4j.LoggerFactory;
  * <p>Threads: the admin executor.
  */
 public final class RedriveProcessor {
+    static final Permission PERMISSION =
+            Permission.group("group", SUB, GET)
+                    .except(
+                            "to start or stop",
+                            request ->
+                                    !RedriveRequestHeader.read(request.fields())
+                                            .action()
+                                            .equals(RedriveRequestHeader.STATUS),
+                            Permission.changing(
+                                    "Update on the group; for a target other than its retry topic, Sub on its dead letters and Pub on the target; for the original topics, super user",
+                                    RedriveProcessor::requireRights));
+
     private static final Logger log = LoggerFactory.getLogger(RedriveProcessor.class);
     private static final int MAX_RATE = 100_000;
     private static final int MAX_ORDER_BYTES = 64 << 10; // many are kept in memory
@@ -104,5 +123,22 @@ public final class RedriveProcessor {
         reply.send(
                 RemotingCommand.response(
                         ResponseCode.SUCCESS, null, null, new RedriveList(statuses).toJson()));
+    }
+
+    /** A start takes its group from the body. Dead letters may name any topic as their origin. */
+    private static void requireRights(RemotingCommand request, Rights rights) {
+        var header = RedriveRequestHeader.read(request.fields());
+        if (!header.action().equals(RedriveRequestHeader.START)) {
+            rights.requireGroup(header.group(), List.of(UPDATE));
+            return;
+        }
+        RedriveOrder order = order(request);
+        rights.requireGroup(order.group(), List.of(UPDATE));
+        if (order.target().isEmpty()) {
+            rights.requireSuperUser();
+        } else if (!order.target().equals(GroupName.retryTopic(order.group()))) {
+            rights.requireTopic(GroupName.deadLetterTopic(order.group()), Rights.SUB);
+            rights.requireTopic(order.target(), Rights.PUB);
+        }
     }
 }

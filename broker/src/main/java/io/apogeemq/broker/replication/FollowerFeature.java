@@ -2,6 +2,8 @@ package io.apogeemq.broker.replication;
 
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.common.access.Action.GET;
+import static io.apogeemq.common.access.ResourceType.GROUP;
 import static io.apogeemq.remoting.code.RequestCode.COPY_TABLES;
 import static io.apogeemq.remoting.code.RequestCode.FETCH_STATE;
 import static io.apogeemq.remoting.code.RequestCode.GET_ALL_CONSUMER_OFFSET;
@@ -19,6 +21,7 @@ import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.persist.JsonTable;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.topic.TopicFeature;
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.store.MessageStore;
 import java.nio.file.Path;
@@ -86,12 +89,27 @@ public final class FollowerFeature {
                         host.clock(),
                         delayOffsets,
                         delays::deliveredTimers);
-        host.serve(GET_BROKER_HA_STATUS, status, ADMIN, ANY_ROLE);
-        host.serve(FETCH_STATE, tables::state, ADMIN, Roles.FOLLOWED);
-        host.serve(COPY_TABLES, tables::copy, ADMIN, Roles.FOLLOWED);
-        host.serve(GET_ALL_CONSUMER_OFFSET, tables::consumerOffsets, ADMIN, ANY_ROLE);
-        host.serve(GET_ALL_DELAY_OFFSET, tables::delayOffsets, ADMIN, ANY_ROLE);
-        host.serve(GET_TIMER_METRICS, tables::timerMetrics, ADMIN, ANY_ROLE);
+        host.serve(GET_BROKER_HA_STATUS, status, Permission.cluster(GET), ADMIN, ANY_ROLE);
+        host.serve(FETCH_STATE, tables::state, Permission.SERVER, ADMIN, Roles.FOLLOWED);
+        host.serve(COPY_TABLES, tables::copy, Permission.SERVER, ADMIN, Roles.FOLLOWED);
+        host.serve(
+                GET_ALL_CONSUMER_OFFSET,
+                tables::consumerOffsets,
+                Permission.listing(GROUP).orServer(),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                GET_ALL_DELAY_OFFSET,
+                tables::delayOffsets,
+                Permission.cluster(GET).orServer(),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                GET_TIMER_METRICS,
+                tables::timerMetrics,
+                Permission.cluster(GET).orServer(),
+                ADMIN,
+                ANY_ROLE);
     }
 
     private Follower newFollower(Optional<Election> election, StoreChanges changes) {

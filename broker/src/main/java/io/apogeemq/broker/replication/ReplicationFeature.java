@@ -11,6 +11,7 @@ import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.broker.send.SendConfig;
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.store.MessageStore;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +56,7 @@ public final class ReplicationFeature {
                         host.machine());
         acks = host.onMaster(() -> newAcks(config.send));
 
-        host.serve(ATTACH_REPLICA, replicas::attach, ADMIN, ANY_ROLE);
+        host.serve(ATTACH_REPLICA, replicas::attach, Permission.SERVER, ADMIN, ANY_ROLE);
         host.every(EXPIRY_INTERVAL, "replica-expiry", replicas::expire);
         host.live().onChange(() -> change(current.get()));
         host.onStart(

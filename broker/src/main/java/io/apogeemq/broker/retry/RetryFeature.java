@@ -41,6 +41,6 @@ public final class RetryFeature {
                                         stats.counters(),
                                         host.coldRead(),
                                         host.clock()));
-        host.serve(CONSUMER_SEND_MSG_BACK, sendBack, IO, MASTER);
+        host.serve(CONSUMER_SEND_MSG_BACK, sendBack, SendBackProcessor.PERMISSION, IO, MASTER);
     }
 }

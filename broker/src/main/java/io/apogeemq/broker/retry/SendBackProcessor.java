@@ -1,5 +1,7 @@
 package io.apogeemq.broker.retry;
 
+import static io.apogeemq.common.access.Action.SUB;
+
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.copy.Copy;
 import io.apogeemq.broker.copy.MessageCopier;
@@ -18,6 +20,8 @@ import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
@@ -44,6 +48,9 @@ import java.util.concurrent.ThreadLocalRandom;
  * itself, or tries again. So a copy that will be delivered is never answered with an error.
  */
 public final class SendBackProcessor implements RequestProcessor {
+    static final Permission PERMISSION =
+            Permission.group("group", SUB).and(Permission.ofMessage("Sub"));
+
     private final MessageReads store;
     private final MessageCopier copier;
     private final RetryRules rules;
@@ -130,6 +137,7 @@ public final class SendBackProcessor implements RequestProcessor {
         }
         try (MappedSlice slice = found.get()) {
             SourceRecord message = SourceRecord.of(slice);
+            reply.rights().requireStored(message.topic(), Rights.SUB);
             requireRightMessage(message, asked);
             boolean isDead =
                     rules.isDead(

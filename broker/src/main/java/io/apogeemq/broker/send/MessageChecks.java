@@ -10,8 +10,10 @@ import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicFilterType;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.HeaderFields;
+import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.remoting.transport.Connection;
@@ -62,6 +64,18 @@ final class MessageChecks {
                             + identity.address()
                             + "] sending transaction message is forbidden:"
                             + " rejectTransactionMessage=true");
+        }
+    }
+
+    /** The consumers of a retry topic take a message for one of the topic that it names. Hot. */
+    static void requireRights(RemotingCommand request, Rights rights) {
+        HeaderFields fields = request.fields();
+        String topic = fields.requireString(SendMessageRequestHeader.topicField(request.code()));
+        rights.requireTopic(topic, Rights.PUB);
+        if (TopicName.isRetry(topic)) {
+            String origin =
+                    originTopic(fields, SendMessageRequestHeader.propertiesField(request.code()));
+            rights.requireTopic(origin.isEmpty() ? topic : origin, Rights.SUB);
         }
     }
 

@@ -50,11 +50,11 @@ public final class SendFeature {
         var sends = needs.map(it -> newSends(topics, stats, it));
         var replies = sends.map(this::newReplies);
         var admitted = sends.map(it -> flow.admitting(it, it::isBehind, it::lacksReplicas));
-        host.serve(SEND_MESSAGE, admitted, IO, MASTER);
-        host.serve(SEND_MESSAGE_V2, admitted, IO, MASTER);
-        host.serve(SEND_BATCH_MESSAGE, admitted, IO, MASTER);
-        host.serve(SEND_REPLY_MESSAGE, replies, IO, MASTER);
-        host.serve(SEND_REPLY_MESSAGE_V2, replies, IO, MASTER);
+        host.serve(SEND_MESSAGE, admitted, SendProcessor.PERMISSION, IO, MASTER);
+        host.serve(SEND_MESSAGE_V2, admitted, SendProcessor.PERMISSION, IO, MASTER);
+        host.serve(SEND_BATCH_MESSAGE, admitted, SendProcessor.PERMISSION, IO, MASTER);
+        host.serve(SEND_REPLY_MESSAGE, replies, SendProcessor.PERMISSION, IO, MASTER);
+        host.serve(SEND_REPLY_MESSAGE_V2, replies, SendProcessor.PERMISSION, IO, MASTER);
     }
 
     public RetryRules retries() {

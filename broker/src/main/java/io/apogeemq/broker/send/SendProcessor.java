@@ -16,6 +16,7 @@ import io.apogeemq.common.message.UniqueKeys;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.HeaderFields;
@@ -55,6 +56,11 @@ import java.util.function.LongToIntFunction;
  * append request, and the two ids of the answer.
  */
 public final class SendProcessor implements RequestProcessor {
+    static final Permission PERMISSION =
+            Permission.using(
+                    "Pub on the topic; for a retry topic, Sub on the group and on the topic that the message names as its origin",
+                    MessageChecks::requireRights);
+
     private static final byte[] NO_PROPERTIES = {};
     private static final long NOW = 0;
     private static final int MOST_TIMERS_IN_A_SECOND = 1_000_000;

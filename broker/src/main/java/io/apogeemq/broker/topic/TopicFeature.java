@@ -3,6 +3,13 @@ package io.apogeemq.broker.topic;
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.common.access.Action.CREATE;
+import static io.apogeemq.common.access.Action.DELETE;
+import static io.apogeemq.common.access.Action.GET;
+import static io.apogeemq.common.access.Action.PUB;
+import static io.apogeemq.common.access.Action.SUB;
+import static io.apogeemq.common.access.Action.UPDATE;
+import static io.apogeemq.common.access.ResourceType.TOPIC;
 import static io.apogeemq.remoting.code.RequestCode.CLEAN_UNUSED_TOPIC;
 import static io.apogeemq.remoting.code.RequestCode.DELETE_TOPIC_IN_BROKER;
 import static io.apogeemq.remoting.code.RequestCode.GET_ALL_TOPIC_CONFIG;
@@ -18,6 +25,8 @@ import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.protocol.topic.TopicConfigList;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageStore;
 import java.util.List;
@@ -28,6 +37,16 @@ import java.util.function.Supplier;
 
 /** The topics of a broker. */
 public final class TopicFeature {
+    private static final Permission CREATE_ALL =
+            Permission.changing(
+                    "Create on each topic",
+                    (request, rights) -> {
+                        for (var topic :
+                                TopicConfigList.fromJson(request.bodyBytes()).topicConfigList()) {
+                            rights.requireTopic(topic.topicName(), List.of(CREATE));
+                        }
+                    });
+
     private final TopicConfigs configs;
     private final TopicDeletions deletions;
     private final SystemTopics system;
@@ -82,19 +101,42 @@ public final class TopicFeature {
                         stats.counters(),
                         host.identity().brokerName(),
                         registered);
-        host.serve(UPDATE_AND_CREATE_TOPIC, topics::createOrUpdate, ADMIN, MASTER);
-        host.serve(UPDATE_AND_CREATE_TOPIC_LIST, topics::createOrUpdateAll, ADMIN, MASTER);
-        host.serve(DELETE_TOPIC_IN_BROKER, topics::delete, ADMIN, MASTER);
-        host.serve(GET_TOPIC_CONFIG, topics::config, ADMIN, ANY_ROLE);
-        host.serve(GET_ALL_TOPIC_CONFIG, topics::all, ADMIN, ANY_ROLE);
-        host.serve(GET_SYSTEM_TOPIC_LIST_FROM_BROKER, topics::systemTopics, ADMIN, ANY_ROLE);
-        host.serve(GET_TOPIC_STATS_INFO, topics::stats, ADMIN, ANY_ROLE);
+        host.serve(
+                UPDATE_AND_CREATE_TOPIC,
+                topics::createOrUpdate,
+                Permission.topic(CREATE),
+                ADMIN,
+                MASTER);
+        host.serve(
+                UPDATE_AND_CREATE_TOPIC_LIST, topics::createOrUpdateAll, CREATE_ALL, ADMIN, MASTER);
+        host.serve(DELETE_TOPIC_IN_BROKER, topics::delete, Permission.topic(DELETE), ADMIN, MASTER);
+        host.serve(
+                GET_TOPIC_CONFIG, topics::config, Permission.topic(PUB, SUB, GET), ADMIN, ANY_ROLE);
+        host.serve(
+                GET_ALL_TOPIC_CONFIG,
+                topics::all,
+                Permission.listing(TOPIC).orServer(),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                GET_SYSTEM_TOPIC_LIST_FROM_BROKER,
+                topics::systemTopics,
+                Permission.listing(TOPIC),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                GET_TOPIC_STATS_INFO,
+                topics::stats,
+                Permission.topic(PUB, SUB, GET),
+                ADMIN,
+                ANY_ROLE);
         var unused =
                 new UnusedQueues(
                         configs, system, deletions, store, state.confirmations(), host.admin());
-        host.serve(CLEAN_UNUSED_TOPIC, unused::clean, ADMIN, ANY_ROLE);
+        host.serve(CLEAN_UNUSED_TOPIC, unused::clean, Permission.cluster(UPDATE), ADMIN, ANY_ROLE);
         var summaries = new TopicSummaryRequests(configs, store, stats.counters());
-        host.serve(LIST_TOPIC_SUMMARIES, summaries::list, ADMIN, ANY_ROLE);
+        host.serve(
+                LIST_TOPIC_SUMMARIES, summaries::list, Permission.listing(TOPIC), ADMIN, ANY_ROLE);
     }
 
     public TopicConfigs configs() {

@@ -6,6 +6,8 @@ import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
@@ -31,6 +33,8 @@ import org.slf4j.LoggerFactory;
  * <p>Threads: the io thread; if the disk may have to be read, the cold-read executor.
  */
 public final class EndTransactionProcessor implements RequestProcessor {
+    static final Permission PERMISSION = Permission.ofMessage("Pub");
+
     private static final Logger log = LoggerFactory.getLogger(EndTransactionProcessor.class);
 
     private final MessageStore store;
@@ -102,6 +106,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
         }
         try (MappedSlice slice = found.get()) {
             HalfRecord half = new HalfRecord(SourceRecord.of(slice));
+            reply.rights().requireStored(half.record().addressedTopic(), Rights.PUB);
             requireMatch(header, half);
             if (decision == EndTransactionRequestHeader.COMMIT) {
                 commit(header, half, reply, isStaged);

@@ -7,6 +7,7 @@ import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.ResumeCheckHalfMessageRequestHeader;
@@ -93,6 +94,7 @@ public final class TransactionAdmin {
         }
         try (MappedSlice slice = found.get()) {
             SourceRecord givenUp = SourceRecord.of(slice);
+            reply.rights().requireStored(givenUp.addressedTopic(), Rights.PUB);
             if (!givenUp.topic().equals(TopicName.TRANSACTION_CHECK_EXHAUSTED)) {
                 throw new RequestRefused(
                         ResponseCode.SYSTEM_ERROR,

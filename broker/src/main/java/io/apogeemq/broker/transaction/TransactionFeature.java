@@ -3,6 +3,8 @@ package io.apogeemq.broker.transaction;
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.broker.feature.RunsOn.IO;
+import static io.apogeemq.common.access.Action.GET;
+import static io.apogeemq.common.access.Action.UPDATE;
 import static io.apogeemq.remoting.code.RequestCode.END_TRANSACTION;
 import static io.apogeemq.remoting.code.RequestCode.LIST_TRANSACTIONS;
 import static io.apogeemq.remoting.code.RequestCode.RESUME_CHECK_HALF_MESSAGE;
@@ -15,6 +17,7 @@ import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.broker.send.OpenTransactions;
 import io.apogeemq.broker.stats.StatsFeature;
+import io.apogeemq.remoting.access.Permission;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -34,9 +37,24 @@ public final class TransactionFeature {
                 host.onMaster(
                         () -> build(host, groups, offsets, delays.deliveries(), stats, acks.get()));
         var admin = transactions.map(Transactions::admin);
-        host.serve(END_TRANSACTION, transactions.map(Transactions::processor), IO, MASTER);
-        host.serve(LIST_TRANSACTIONS, admin.map(it -> it::list), ADMIN, MASTER);
-        host.serve(RESUME_CHECK_HALF_MESSAGE, admin.map(it -> it::resume), ADMIN, MASTER);
+        host.serve(
+                END_TRANSACTION,
+                transactions.map(Transactions::processor),
+                EndTransactionProcessor.PERMISSION,
+                IO,
+                MASTER);
+        host.serve(
+                LIST_TRANSACTIONS,
+                admin.map(it -> it::list),
+                Permission.cluster(GET),
+                ADMIN,
+                MASTER);
+        host.serve(
+                RESUME_CHECK_HALF_MESSAGE,
+                admin.map(it -> it::resume),
+                Permission.cluster(UPDATE).and(Permission.ofMessage("Pub")),
+                ADMIN,
+                MASTER);
     }
 
     /** Where a master's sends register half messages. */

@@ -154,7 +154,6 @@ class LiveConfigTest {
         "mapedFileSizeCommitLog,64m",
         "mappedFileSizeTimerLog,1m",
         "maxMessageSize,10m",
-        "aclEnable,true",
         "enableControllerMode,true",
         "listenPort,1",
         "brokerIP1,[::x]"

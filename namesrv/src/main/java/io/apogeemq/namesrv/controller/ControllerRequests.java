@@ -1,5 +1,8 @@
 package io.apogeemq.namesrv.controller;
 
+import static io.apogeemq.remoting.access.Permission.ANYBODY;
+import static io.apogeemq.remoting.access.Permission.SERVER;
+import static io.apogeemq.remoting.access.Permission.SUPER_USER;
 import static io.apogeemq.remoting.code.RequestCode.BROKER_HEARTBEAT;
 import static io.apogeemq.remoting.code.RequestCode.CLEAN_BROKER_DATA;
 import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_ADD_MEMBER;
@@ -13,19 +16,24 @@ import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_GET_SYNC_STATE_DA
 import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_REGISTER_BROKER;
 import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_REMOVE_MEMBER;
 import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_STATUS;
+import static io.apogeemq.remoting.code.RequestCode.GET_ACCESS_STATE;
 import static io.apogeemq.remoting.code.RequestCode.GET_CONTROLLER_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.GET_STORE_HISTORY;
 import static io.apogeemq.remoting.code.RequestCode.RAFT_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_CONTROLLER_CONFIG;
+import static io.apogeemq.remoting.code.RequestCode.WHO_AM_I;
 
 import io.apogeemq.namesrv.controller.raft.Consensus;
+import io.apogeemq.remoting.access.AccessRequests;
+import io.apogeemq.remoting.access.Guard;
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestTimes;
 import java.util.concurrent.Executor;
 
 /**
- * Maps request codes to processors and threads; null means the io thread.
+ * Maps request codes to processors, permissions and threads. Who is master is as public as a route.
  *
  * @param getConfig answers GET_CONTROLLER_CONFIG (1010)
  * @param updateConfig answers UPDATE_CONTROLLER_CONFIG (1009)
@@ -37,26 +45,33 @@ record ControllerRequests(
         RequestProcessor getConfig,
         RequestProcessor updateConfig) {
 
-    ProcessorTable table(Executor commands, Executor raftCalls, RequestTimes times) {
-        return ProcessorTable.builder()
+    ProcessorTable table(
+            Guard guard,
+            AccessRequests access,
+            Executor commands,
+            Executor raftCalls,
+            RequestTimes times) {
+        return ProcessorTable.guardedBy(guard)
                 .timedIn(times)
-                .on(BROKER_HEARTBEAT, groups::heartbeat)
-                .on(CONTROLLER_GET_METADATA_INFO, members::metadata)
-                .on(CONTROLLER_ADD_MEMBER, members::add, commands)
-                .on(CONTROLLER_REMOVE_MEMBER, members::remove, commands)
-                .on(CONTROLLER_GET_REPLICA_INFO, groups::replicaInfo)
-                .on(CONTROLLER_GET_SYNC_STATE_DATA, groups::syncStateData)
-                .on(CONTROLLER_GET_NEXT_BROKER_ID, groups::nextBrokerId)
-                .on(GET_STORE_HISTORY, groups::storeHistory)
-                .on(CONTROLLER_APPLY_BROKER_ID, groups::applyBrokerId, commands)
-                .on(CONTROLLER_REGISTER_BROKER, groups::register, commands)
-                .on(CONTROLLER_ELECT_MASTER, groups::electMaster, commands)
-                .on(CONTROLLER_ALTER_SYNC_STATE_SET, groups::changeInSyncSet, commands)
-                .on(CLEAN_BROKER_DATA, groups::removeBrokers, commands)
-                .on(GET_CONTROLLER_CONFIG, getConfig)
-                .on(UPDATE_CONTROLLER_CONFIG, updateConfig, commands)
-                .on(CONTROLLER_STATUS, raft::serve, raftCalls)
-                .on(RAFT_MESSAGE, raft::serve, raftCalls)
+                .on(BROKER_HEARTBEAT, groups::heartbeat, SERVER)
+                .on(CONTROLLER_GET_METADATA_INFO, members::metadata, ANYBODY)
+                .on(CONTROLLER_ADD_MEMBER, members::add, SUPER_USER, commands)
+                .on(CONTROLLER_REMOVE_MEMBER, members::remove, SUPER_USER, commands)
+                .on(CONTROLLER_GET_REPLICA_INFO, groups::replicaInfo, ANYBODY)
+                .on(CONTROLLER_GET_SYNC_STATE_DATA, groups::syncStateData, ANYBODY)
+                .on(CONTROLLER_GET_NEXT_BROKER_ID, groups::nextBrokerId, SERVER)
+                .on(GET_STORE_HISTORY, groups::storeHistory, SERVER)
+                .on(CONTROLLER_APPLY_BROKER_ID, groups::applyBrokerId, SERVER, commands)
+                .on(CONTROLLER_REGISTER_BROKER, groups::register, SERVER, commands)
+                .on(CONTROLLER_ELECT_MASTER, groups::electMaster, SERVER.changing(), commands)
+                .on(CONTROLLER_ALTER_SYNC_STATE_SET, groups::changeInSyncSet, SERVER, commands)
+                .on(CLEAN_BROKER_DATA, groups::removeBrokers, SUPER_USER, commands)
+                .on(GET_CONTROLLER_CONFIG, getConfig, Permission.ANY_USER)
+                .on(UPDATE_CONTROLLER_CONFIG, updateConfig, SUPER_USER, commands)
+                .on(CONTROLLER_STATUS, raft::serve, SERVER, raftCalls)
+                .on(RAFT_MESSAGE, raft::serve, SERVER, raftCalls)
+                .on(GET_ACCESS_STATE, access::state, AccessRequests.STATE)
+                .on(WHO_AM_I, access::whoAmI, AccessRequests.WHO_AM_I)
                 .build();
     }
 }

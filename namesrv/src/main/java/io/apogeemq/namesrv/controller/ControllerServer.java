@@ -2,10 +2,13 @@ package io.apogeemq.namesrv.controller;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.namesrv.controller.raft.Consensus;
 import io.apogeemq.namesrv.controller.raft.RaftNode;
+import io.apogeemq.remoting.access.AccessRequests;
+import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.Health;
@@ -72,7 +75,8 @@ public final class ControllerServer implements AutoCloseable {
             RequestProcessor getConfig,
             RequestProcessor updateConfig) {
         this.config = requireNonNull(config, "config");
-        this.machine = requireNonNull(machine, "machine");
+        this.machine =
+                machine.signingWith(config.access().innerCredentials().orElse(Credentials.NONE));
         this.consensus = requireNonNull(consensus, "consensus");
         this.getConfig = requireNonNull(getConfig, "getConfig");
         this.updateConfig = requireNonNull(updateConfig, "updateConfig");
@@ -96,6 +100,14 @@ public final class ControllerServer implements AutoCloseable {
     }
 
     private void startParts() {
+        Guard guard =
+                part(
+                        new Guard(
+                                config.access(),
+                                config.isLogOnly(),
+                                "controller " + config.raft().selfId(),
+                                "",
+                                machine));
         Caller client = part(machine.client());
         Workers raftCalls = part(machine.workers("raft", RAFT_THREADS, MAX_QUEUED));
         Consensus raft = part(consensus.apply(client));
@@ -119,7 +131,11 @@ public final class ControllerServer implements AutoCloseable {
                         getConfig,
                         updateConfig);
         RequestTimes times = new RequestTimes();
-        part(machine.server(config.server(), requests.table(commands, raftCalls, times), elections))
+        var access = new AccessRequests(guard, config.server().bindAddress());
+        part(machine.server(
+                        config.server(),
+                        requests.table(guard, access, commands, raftCalls, times),
+                        elections))
                 .start();
         raft.start(elections);
         elections.start();

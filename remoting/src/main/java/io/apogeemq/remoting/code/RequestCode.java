@@ -617,6 +617,12 @@ public final class RequestCode {
     /** Admin tool to broker: its clock, its disk, and the groups that are in trouble. */
     public static final int INSPECT_BROKER = 30_086;
 
+    /** Admin tool to any server: what it is open to. */
+    public static final int GET_ACCESS_STATE = 30_120;
+
+    /** Anybody to any server: whether it has access control, and who signed this request. */
+    public static final int WHO_AM_I = 30_121;
+
     private static final Map<Integer, String> NAMES = CodeNames.of(RequestCode.class);
 
     private RequestCode() {}

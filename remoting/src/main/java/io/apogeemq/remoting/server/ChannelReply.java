@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.server;
 
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.command.SerializeType;
 import io.apogeemq.remoting.server.RequestTimes.Result;
@@ -58,6 +59,7 @@ final class ChannelReply implements Reply {
     private long startNanos;
     private boolean isSupported;
     private boolean isLongPolling;
+    private Rights rights = Rights.ALL;
 
     ChannelReply(RemotingCommand request, ChannelConnection connection, AtomicInteger inFlight) {
         this.connection = connection;
@@ -73,6 +75,15 @@ final class ChannelReply implements Reply {
         timer = ofThread;
         startNanos = ofThread.begin(into);
         isSupported = hasProcessor;
+    }
+
+    void grant(Rights ofSender) {
+        rights = ofSender;
+    }
+
+    @Override
+    public Rights rights() {
+        return rights;
     }
 
     @Override
@@ -95,6 +106,7 @@ final class ChannelReply implements Reply {
             inFlight.decrementAndGet();
             connection.deferredReplies().decrementAndGet();
         }
+        rights.answered(response.code());
         if (times != null) {
             timer.answered(times, kind(response, before == DEFERRED), startNanos);
         }

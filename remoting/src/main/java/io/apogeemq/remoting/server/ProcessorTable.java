@@ -1,5 +1,7 @@
 package io.apogeemq.remoting.server;
 
+import io.apogeemq.remoting.access.Guard;
+import io.apogeemq.remoting.access.Permission;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
 import java.util.Objects;
@@ -20,7 +22,12 @@ public final class ProcessorTable {
         this.publish = publish;
     }
 
-    /** Starts an empty table. */
+    /** Starts the table of a server, whose requests each need a permission. */
+    public static GuardedBuilder guardedBy(Guard guard) {
+        return new GuardedBuilder(guard);
+    }
+
+    /** Starts the table of a client, which takes what its servers send. */
     public static Builder builder() {
         return new Builder();
     }
@@ -40,8 +47,79 @@ public final class ProcessorTable {
         return times;
     }
 
-    /** A processor and its executor; null for the io thread. */
-    public record Route(RequestProcessor processor, Executor executor) {}
+    /**
+     * How a request is served.
+     *
+     * @param executor null: the io thread
+     * @param guard null: there is nothing to check
+     */
+    public record Route(
+            RequestProcessor processor, Executor executor, Permission permission, Guard guard) {}
+
+    /** Like {@link Builder}, but takes no request without its permission. */
+    public static final class GuardedBuilder {
+        private final Builder table = new Builder();
+        private final Guard guard;
+
+        private GuardedBuilder(Guard guard) {
+            this.guard = Objects.requireNonNull(guard, "guard");
+        }
+
+        /** See {@link Builder#beforeAnswers}. */
+        public GuardedBuilder beforeAnswers(Runnable publish) {
+            table.beforeAnswers(publish);
+            return this;
+        }
+
+        /** Records how long requests take. */
+        public GuardedBuilder timedIn(RequestTimes times) {
+            table.timedIn(times);
+            return this;
+        }
+
+        /** Handles the code on the io thread: the processor must not block. */
+        public GuardedBuilder on(
+                int requestCode, RequestProcessor processor, Permission permission) {
+            return put(requestCode, processor, permission, null);
+        }
+
+        /** Handles the code on an executor, which may reject it. */
+        public GuardedBuilder on(
+                int requestCode,
+                RequestProcessor processor,
+                Permission permission,
+                Executor executor) {
+            return put(
+                    requestCode,
+                    processor,
+                    permission,
+                    Objects.requireNonNull(executor, "executor"));
+        }
+
+        private GuardedBuilder put(
+                int requestCode,
+                RequestProcessor processor,
+                Permission permission,
+                Executor executor) {
+            Objects.requireNonNull(processor, "processor");
+            if (!guard.checks(permission)) {
+                table.put(requestCode, new Route(processor, executor, permission, null));
+                return this;
+            }
+            // On the processor's thread, since the check may have to read a large body.
+            RequestProcessor checked =
+                    (request, reply) -> {
+                        reply.rights().check(request);
+                        processor.process(request, reply);
+                    };
+            table.put(requestCode, new Route(checked, executor, permission, guard));
+            return this;
+        }
+
+        public ProcessorTable build() {
+            return table.build();
+        }
+    }
 
     /** Builds a table; each code can be registered once. */
     public static final class Builder {
@@ -70,7 +148,12 @@ public final class ProcessorTable {
         /** Handles the code on the io thread: the processor must not block. */
         public Builder on(int requestCode, RequestProcessor processor) {
             return put(
-                    requestCode, new Route(Objects.requireNonNull(processor, "processor"), null));
+                    requestCode,
+                    new Route(
+                            Objects.requireNonNull(processor, "processor"),
+                            null,
+                            Permission.ANYBODY,
+                            null));
         }
 
         /**
@@ -81,7 +164,11 @@ public final class ProcessorTable {
             Objects.requireNonNull(processor, "processor");
             return put(
                     requestCode,
-                    new Route(processor, Objects.requireNonNull(executor, "executor")));
+                    new Route(
+                            processor,
+                            Objects.requireNonNull(executor, "executor"),
+                            Permission.ANYBODY,
+                            null));
         }
 
         /** The table. */

@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.server;
 
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.transport.Connection;
 import java.util.concurrent.Executor;
@@ -30,6 +31,11 @@ public interface Reply {
 
     /** False for a one-way request: answers are dropped. */
     boolean isWanted();
+
+    /** What the sender may do, for checks that the request's permission can't make beforehand. */
+    default Rights rights() {
+        return Rights.ALL;
+    }
 
     /** The connection of the request. */
     Connection connection();

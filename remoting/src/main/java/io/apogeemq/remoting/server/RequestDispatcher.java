@@ -7,13 +7,14 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.ProcessorTable.Route;
 import io.apogeemq.remoting.transport.ChannelConnection;
 import io.apogeemq.remoting.transport.RequestReceiver;
+import java.net.InetAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Runs the processor of each request, on the io thread or its executor, and turns exceptions into
- * error responses.
+ * error responses. The guard of a route sees the request first.
  *
  * <p>A request counts as in flight only if it is unanswered when the processor returns, so requests
  * answered immediately touch no shared counter.
@@ -97,14 +98,32 @@ public final class RequestDispatcher implements RequestReceiver {
             reply.fail(
                     ResponseCode.SYSTEM_BUSY,
                     "[OVERLOAD]system busy: too many requests are waiting for an answer, try again later");
-        } else if (route.executor() == null) {
+        } else if (route.guard() == null || isAdmitted(route, request, reply)) {
+            dispatch(route, request, reply);
+        }
+        reply.countIfDeferred();
+    }
+
+    /** Answers the request if it is not. */
+    private static boolean isAdmitted(Route route, RemotingCommand request, ChannelReply reply) {
+        try {
+            InetAddress peer = reply.connection().remoteAddress().getAddress();
+            reply.grant(route.guard().admit(route.permission(), request, peer));
+            return true;
+        } catch (RuntimeException e) {
+            answer(request, reply, e);
+            return false;
+        }
+    }
+
+    private static void dispatch(Route route, RemotingCommand request, ChannelReply reply) {
+        if (route.executor() == null) {
             run(route.processor(), request, reply);
         } else if (!reply.handOver(request, route.executor(), route.processor())) {
             reply.fail(
                     ResponseCode.SYSTEM_BUSY,
                     "[OVERLOAD]system busy: too much work of this kind is queued, try again later");
         }
-        reply.countIfDeferred();
     }
 
     private boolean isOverloaded(ChannelConnection connection) {
@@ -116,13 +135,19 @@ public final class RequestDispatcher implements RequestReceiver {
     static void run(RequestProcessor processor, RemotingCommand request, Reply reply) {
         try {
             processor.process(request, reply);
-        } catch (HeaderFieldException e) {
-            reply.fail(ResponseCode.INVALID_PARAMETER, e.getMessage());
-        } catch (RequestRefused e) {
-            reply.fail(e.responseCode(), e.getMessage());
-        } catch (MqException e) {
-            fail(request, reply, e);
         } catch (Throwable e) {
+            answer(request, reply, e);
+        }
+    }
+
+    private static void answer(RemotingCommand request, Reply reply, Throwable e) {
+        if (e instanceof HeaderFieldException) {
+            reply.fail(ResponseCode.INVALID_PARAMETER, e.getMessage());
+        } else if (e instanceof RequestRefused refusal) {
+            reply.fail(refusal.responseCode(), e.getMessage());
+        } else if (e instanceof MqException known) {
+            fail(request, reply, known);
+        } else {
             log.error(
                     "request failed by a fault of this server code={} peer={}",
                     request.code(),

@@ -72,6 +72,11 @@ public record SendMessageRequestHeader(
         return hasLongNames(requestCode) ? readV1(in) : readV2(in);
     }
 
+    /** Name of the topic's field in requests with this code. */
+    public static String topicField(int requestCode) {
+        return hasLongNames(requestCode) ? "topic" : "b";
+    }
+
     /** Name of the properties field in requests with this code. */
     public static String propertiesField(int requestCode) {
         return hasLongNames(requestCode) ? PROPERTIES_V1 : PROPERTIES_V2;

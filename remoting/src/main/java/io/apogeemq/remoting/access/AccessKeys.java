@@ -1,0 +1,118 @@
+package io.apogeemq.remoting.access;
+
+import io.apogeemq.common.access.AddressSet;
+import io.apogeemq.common.config.ConfigKey;
+import io.apogeemq.common.error.MqException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The settings of access control that brokers, name servers and controllers share. Names are
+ * RocketMQ's where it has the setting.
+ *
+ * <p>Credentials and whitelists are plain text here, and {@link AccessConfig} checks them: a file
+ * with access control switched off starts whatever they contain.
+ */
+public final class AccessKeys {
+    public static final ConfigKey AUTHENTICATION_ENABLED =
+            ConfigKey.bool("authenticationEnabled")
+                    .means("Requests must be signed by a known user.")
+                    .build();
+    public static final ConfigKey AUTHORIZATION_ENABLED =
+            ConfigKey.bool("authorizationEnabled")
+                    .means("Requests must be signed, and allowed by the rules of their user.")
+                    .build();
+    public static final ConfigKey ACL_ENABLE =
+            ConfigKey.bool("aclEnable")
+                    .means(
+                            "As authorizationEnabled, and reads RocketMQ 4's accounts from plain_acl.yml.")
+                    .build();
+    public static final ConfigKey LOG_ONLY =
+            ConfigKey.bool("accessLogOnly")
+                    .reloadable()
+                    .means(
+                            "What access control would refuse is only logged; adminAddresses still"
+                                    + " applies.")
+                    .build();
+    public static final ConfigKey INITIAL_USER =
+            ConfigKey.string("initAuthenticationUser")
+                    .secret()
+                    .means("The first super user: {\"username\":\"...\",\"password\":\"...\"}.")
+                    .build();
+    public static final ConfigKey INNER_CREDENTIALS =
+            ConfigKey.string("innerClientAuthenticationCredentials")
+                    .secret()
+                    .means(
+                            "What servers sign their requests with, and accept from each other:"
+                                    + " {\"accessKey\":\"...\",\"secretKey\":\"...\"}.")
+                    .build();
+    public static final ConfigKey SECOND_INNER_CREDENTIALS =
+            ConfigKey.string("innerClientSecondCredentials")
+                    .secret()
+                    .means("Also accepted from servers, but never signed with; for a rotation.")
+                    .build();
+    public static final ConfigKey AUTHENTICATION_WHITELIST =
+            ConfigKey.string("authenticationWhitelist")
+                    .means("Request codes that need no signature, separated by ','.")
+                    .build();
+    public static final ConfigKey AUTHORIZATION_WHITELIST =
+            ConfigKey.string("authorizationWhitelist")
+                    .means("Request codes that need no rule, separated by ','.")
+                    .build();
+    public static final ConfigKey ADMIN_ADDRESSES =
+            addresses("adminAddresses")
+                    .defaultShownAs("all")
+                    .means(
+                            "Without access control: from where changes, backups and the requests"
+                                    + " of other servers are taken.")
+                    .build();
+    public static final ConfigKey TRUSTED_SERVER_ADDRESSES =
+            addresses("trustedServerAddresses")
+                    .means(
+                            "With access control: servers that need no signature, such as RocketMQ's"
+                                    + " slaves.")
+                    .build();
+    public static final ConfigKey AUDIT_LOG =
+            ConfigKey.bool("auditLogEnabled")
+                    .defaultShownAs("true with access control")
+                    .means("Changes and refusals are written to the audit log.")
+                    .build();
+
+    private AccessKeys() {}
+
+    /** The keys of every server; brokers also have {@link #ACL_ENABLE}. */
+    public static ConfigKey[] shared() {
+        return new ConfigKey[] {
+            AUTHENTICATION_ENABLED,
+            AUTHORIZATION_ENABLED,
+            LOG_ONLY,
+            INITIAL_USER,
+            INNER_CREDENTIALS,
+            SECOND_INNER_CREDENTIALS,
+            AUTHENTICATION_WHITELIST,
+            AUTHORIZATION_WHITELIST,
+            ADMIN_ADDRESSES,
+            TRUSTED_SERVER_ADDRESSES,
+            AUDIT_LOG
+        };
+    }
+
+    /** Whether the key with this name decides who may do what. */
+    static boolean contains(String name) {
+        return name.equals(ACL_ENABLE.name())
+                || List.of(shared()).stream().anyMatch(key -> key.name().equals(name));
+    }
+
+    private static ConfigKey.Builder addresses(String name) {
+        return ConfigKey.string(name).checkedBy(AccessKeys::problemWithAddresses);
+    }
+
+    private static Optional<String> problemWithAddresses(String text) {
+        try {
+            AddressSet.parse(text);
+            return Optional.empty();
+        } catch (MqException e) {
+            return Optional.of("addresses separated by ','; " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,223 @@
+package io.apogeemq.remoting.access;
+
+import io.apogeemq.common.access.IpAddress;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.LogThrottle;
+import io.apogeemq.common.concurrent.Workers;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.machine.Machine;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes changes and refusals to the logger {@value #LOGGER}, one JSON object a line.
+ *
+ * <p>Every change gets a line. Refusals are limited by {@link RecentRefusals}, so they can neither
+ * fill the disk nor crowd out changes. Lines that find the queue full are dropped, and the next one
+ * has their number.
+ *
+ * <p>Threads: safe for any thread, and never blocks; the thread {@code audit} writes.
+ */
+public final class AuditLog {
+    /** The name of the logger. */
+    public static final String LOGGER = "audit";
+
+    private static final Logger lines = LoggerFactory.getLogger(LOGGER);
+    private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
+
+    private static final int MAX_QUEUED = 4096;
+    private static final int MAX_CHARS = 255; // of one text from a client
+    private static final int MAX_VALUES = 32; // of one detail
+    private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
+
+    /** The header fields that say what is changed. Others may hold a secret. */
+    private static final List<String> NAMING_FIELDS =
+            List.of(
+                    "action",
+                    "brokerId",
+                    "brokerName",
+                    "clusterName",
+                    "id",
+                    "key",
+                    "name",
+                    "namespace",
+                    "perm",
+                    "readQueueNums",
+                    "readable",
+                    "timestamp",
+                    "topic",
+                    "writeQueueNums");
+
+    private final String server;
+    private final Clock clock;
+    private final Workers writer; // null: there is no audit log
+    private final RecentRefusals recent;
+    private final LogThrottle warnings;
+    private final LongAdder refusals = new LongAdder();
+    private final AtomicLong repeats = new AtomicLong(); // since the last line of a refusal
+    private final AtomicLong dropped = new AtomicLong();
+
+    AuditLog(String server, boolean isEnabled, Machine machine) {
+        this.server = server;
+        this.clock = machine.clock();
+        this.writer = isEnabled ? machine.workers("audit", 1, MAX_QUEUED) : null;
+        this.recent = new RecentRefusals(clock);
+        this.warnings = new LogThrottle(WARNING_INTERVAL, clock);
+    }
+
+    /** A request that changes something, until it is answered. Threads: safe for any thread. */
+    final class Change {
+        private final Sender sender;
+        private final int code;
+        private final Map<String, Set<String>> details = new TreeMap<>(); // guarded by this
+
+        private Change(Sender sender, int code) {
+            this.sender = sender;
+            this.code = code;
+        }
+
+        synchronized void note(String name, String value) {
+            if (!value.isEmpty()) {
+                Set<String> values = details.computeIfAbsent(name, any -> new LinkedHashSet<>());
+                values.add(values.size() < MAX_VALUES ? cut(value) : "...");
+            }
+        }
+
+        synchronized void end(int responseCode) {
+            if (responseCode == ResponseCode.NO_PERMISSION) {
+                return; // nothing has changed, and refusals are limited
+            }
+            Map<String, String> texts = new TreeMap<>();
+            details.forEach((name, values) -> texts.put(name, String.join(",", values)));
+            write(
+                    "change",
+                    sender.name(),
+                    sender.address(),
+                    RequestCode.nameOf(code),
+                    out ->
+                            out.member("result", ResponseCode.nameOf(responseCode))
+                                    .texts("details", texts));
+        }
+    }
+
+    /** Null if there is no audit log. */
+    Change begin(Sender sender, RemotingCommand request) {
+        if (writer == null) {
+            return null;
+        }
+        Change change = new Change(sender, request.code());
+        NAMING_FIELDS.forEach(name -> change.note(name, request.fields().stringOr(name, "")));
+        return change;
+    }
+
+    /** Whether a refusal is worth its texts; one that is not is counted. */
+    boolean isNews(String user, IpAddress from, int code, int subject) {
+        if (recent.isNew(key(user, from, code, subject))) {
+            return true;
+        }
+        refusals.increment();
+        repeats.incrementAndGet();
+        return false;
+    }
+
+    /** @param isReal false if the request goes on, in log-only mode */
+    void refused(boolean isReal, String user, IpAddress from, int code, String why) {
+        refused(isReal, user, from, RequestCode.nameOf(code), why);
+    }
+
+    void refused(boolean isReal, String user, IpAddress from, String request, String why) {
+        refusals.increment();
+        long key = key(user, from, request.hashCode(), why.hashCode() + (isReal ? 1 : 0));
+        if (!recent.isNew(key) || !recent.takeLine()) {
+            repeats.incrementAndGet();
+            return;
+        }
+        long unlogged = repeats.getAndSet(0);
+        String event = isReal ? "refused" : "would-refuse";
+        write(
+                event,
+                user,
+                from,
+                request,
+                out -> out.member("reason", why).member("unlogged", unlogged));
+        if (warnings.pass() != LogThrottle.SUPPRESSED) {
+            log.warn(
+                    "{} request={} user={} peer={} reason={} total={}",
+                    isReal ? "request refused" : "request would be refused",
+                    request,
+                    user,
+                    from,
+                    why,
+                    refusals.sum());
+        }
+    }
+
+    private static long key(String user, IpAddress from, int request, int subject) {
+        long prime = 1_000_003;
+        long peer = from.high() * prime + from.low();
+        return ((peer * prime + user.hashCode()) * prime + request) * prime + subject;
+    }
+
+    long refusals() {
+        return refusals.sum();
+    }
+
+    private void write(String event, String user, IpAddress from, String request, JsonBody rest) {
+        if (writer == null) {
+            return;
+        }
+        long millis = clock.millis();
+        JsonBody line =
+                out -> {
+                    out.beginObject()
+                            .member("time", Instant.ofEpochMilli(millis).toString())
+                            .member("server", server)
+                            .member("event", event)
+                            .member("user", user)
+                            .member("address", from.toString())
+                            .member("request", request);
+                    rest.write(out);
+                    writeDropped(out);
+                    out.endObject();
+                };
+        if (!writer.tryExecute(() -> lines.info(WireJson.text(line)))) {
+            dropped.incrementAndGet();
+        }
+    }
+
+    private void writeDropped(JsonOut out) {
+        long count = dropped.getAndSet(0);
+        if (count > 0) {
+            out.member("dropped", count);
+        }
+    }
+
+    /** A client's text for a message, of bounded length. */
+    static String quoted(String text) {
+        return "'" + cut(text) + "'";
+    }
+
+    private static String cut(String text) {
+        return text.length() <= MAX_CHARS ? text : text.substring(0, MAX_CHARS) + "...";
+    }
+
+    void close() {
+        if (writer != null) {
+            writer.close();
+        }
+    }
+}

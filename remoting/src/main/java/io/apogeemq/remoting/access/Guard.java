@@ -1,0 +1,318 @@
+package io.apogeemq.remoting.access;
+
+import io.apogeemq.common.access.AccessRules;
+import io.apogeemq.common.access.AddressSet;
+import io.apogeemq.common.access.IpAddress;
+import io.apogeemq.common.access.Secret;
+import io.apogeemq.common.access.User;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.access.Permission.Kind;
+import io.apogeemq.remoting.access.Sender.Proof;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.protocol.Forwarded;
+import io.apogeemq.remoting.server.RequestRefused;
+import java.net.InetAddress;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Finds out who sent a request, before any work is done for it, and refuses strangers.
+ *
+ * <pre>
+ * access control   sends, pulls, reads       changes, backups, requests of servers
+ * off              anybody                   adminAddresses
+ * only logs        anybody                   whoever is allowed, and adminAddresses
+ * on               whoever is allowed        whoever is allowed
+ * </pre>
+ *
+ * <p>Threads: safe for any thread; never blocks. Owns the thread {@code audit}.
+ *
+ * <p>Hot path: while access control is off, sends and pulls don't come here. While it is on, a
+ * request takes one HMAC and a few small objects.
+ */
+public final class Guard implements AutoCloseable {
+    /** Begins the remark if the sender is not known. */
+    public static final String NOT_AUTHENTICATED = "not authenticated: ";
+
+    /** Begins the remark if the sender lacks a right. */
+    public static final String NOT_AUTHORIZED = "not authorized: ";
+
+    private static final String UNSIGNED =
+            "the request is not signed; give the client an access key and a secret key";
+    private static final String WRONG_SIGNATURE =
+            "the access key is unknown or disabled, or the secret key is wrong";
+    private static final String UNKNOWN_GATEWAY =
+            "the gRPC gateway is not known as a server; give all brokers the same "
+                    + AccessKeys.INNER_CREDENTIALS;
+    private static final String OLD_DATE =
+            "the signed date is more than "
+                    + Forwarded.MAX_AGE.toHours()
+                    + " hours from the time of the broker";
+
+    private final AccessConfig config;
+    private final BooleanSupplier isLogOnly;
+    private final String cluster;
+    private final Clock clock;
+    private final Authenticator authenticator;
+    private final AuditLog audit;
+    private final int[] unsignedCodes;
+    private final int[] unruledCodes;
+    private volatile Supplier<AccessRules> rules;
+    private volatile Supplier<String> rulesProblem = () -> "";
+
+    /**
+     * Knows the inner credentials and the initial user, until it gets other {@link #useRules rules}.
+     *
+     * @param isLogOnly the current value of that setting
+     * @param server its name in the audit log
+     * @param cluster its name in rules
+     */
+    public Guard(
+            AccessConfig config,
+            BooleanSupplier isLogOnly,
+            String server,
+            String cluster,
+            Machine machine) {
+        this.config = config;
+        this.isLogOnly = isLogOnly;
+        this.cluster = cluster;
+        this.clock = machine.clock();
+        this.authenticator = new Authenticator(config);
+        this.audit = new AuditLog(server, config.audits(), machine);
+        this.unsignedCodes = sorted(config.unsignedCodes());
+        this.unruledCodes = sorted(config.unruledCodes());
+        List<User> initial =
+                config.initialUser().stream()
+                        .map(it -> User.superUser(it.accessKey(), Secret.of(it.secretKey())))
+                        .toList();
+        AccessRules fixed = AccessRules.of(initial, AddressSet.NONE);
+        this.rules = () -> fixed;
+    }
+
+    private static int[] sorted(Set<Integer> codes) {
+        return codes.stream().mapToInt(Integer::intValue).sorted().toArray();
+    }
+
+    /** Takes the users from there, anew for each question. */
+    public void useRules(Supplier<AccessRules> current) {
+        rules = current;
+    }
+
+    /** Tells tools why the rules are older than their file; an empty text: they are not. */
+    public void reportRulesProblem(Supplier<String> current) {
+        rulesProblem = current;
+    }
+
+    public AccessConfig config() {
+        return config;
+    }
+
+    /** Requests that were refused, or would have been. */
+    public long refusals() {
+        return audit.refusals();
+    }
+
+    /** Whether requests with this permission have to pass {@link #admit}. Never changes. */
+    public boolean checks(Permission permission) {
+        boolean watchesAdmins = config.audits() || !config.adminAddresses().isEmpty();
+        return config.isEnabled()
+                ? permission.kind() != Kind.PUBLIC || permission.isConditional()
+                : watchesAdmins && permission.isAdministrative();
+    }
+
+    /**
+     * Identifies the sender. The caller goes on with {@link Rights#check}.
+     *
+     * @throws RequestRefused if the sender is not admitted
+     */
+    public Rights admit(Permission declared, RemotingCommand request, InetAddress peer) {
+        Permission permission = declared.of(request);
+        if (permission.kind() == Kind.PUBLIC) {
+            return Rights.ALL;
+        }
+        int code = request.code();
+        IpAddress from = IpAddress.of(peer);
+        boolean isForwarded = request.fields().has(Forwarded.ADDRESS);
+        Sender sender;
+        if (!config.isEnabled() || isUnasked(code)) {
+            sender = Sender.nameless(Proof.NOT_ASKED, from, isForwarded);
+        } else {
+            sender = isForwarded ? forwarded(request, from) : direct(request, permission, from);
+        }
+        if (permission.isRestricted() && isForwarded) {
+            throw refusal(sender, code, "the gRPC gateway forwards no administration");
+        }
+        if (sender.proof() == Proof.NOT_ASKED) {
+            requireAdminAddress(sender, code, permission);
+        }
+        boolean isChange = permission.kind() == Kind.CHANGE;
+        return new Rights(
+                this, sender, code, permission, isChange ? audit.begin(sender, request) : null);
+    }
+
+    private boolean isUnasked(int code) {
+        return contains(unsignedCodes, code) && !authorizes(code);
+    }
+
+    private Sender direct(RemotingCommand request, Permission permission, IpAddress from) {
+        AccessRules now = rules.get();
+        String name = request.fields().stringOr(RequestSignature.ACCESS_KEY, "");
+        Sender signer = name.isEmpty() ? null : authenticator.signer(request, name, from, now);
+        boolean isServer = signer != null && signer.proof() == Proof.SERVER;
+        if (!isServer
+                && permission.isForServers()
+                && config.trustedServerAddresses().contains(from)) {
+            return Sender.nameless(Proof.SERVER_ADDRESS, from, false);
+        }
+        return signer != null ? signer : stranger(request.code(), name, from, false, now);
+    }
+
+    /** Only a server is believed about its client, and none of its own rights pass to that client. */
+    private Sender forwarded(RemotingCommand request, IpAddress gateway) {
+        AccessRules now = rules.get();
+        int code = request.code();
+        Forwarded client = Forwarded.read(request.fields()).orElseThrow();
+        String name = request.fields().stringOr(RequestSignature.ACCESS_KEY, "");
+        Sender server = authenticator.signer(request, name, gateway, now);
+        if (server == null || server.proof() != Proof.SERVER) {
+            return unproven(code, "", gateway, true, UNKNOWN_GATEWAY);
+        }
+        IpAddress from = authenticator.address(client);
+        Sender signer =
+                client.accessKey().isEmpty() ? null : authenticator.signer(client, from, now);
+        if (signer == null) {
+            return stranger(code, client.accessKey(), from, true, now);
+        }
+        return signer.secret() == null || client.isRecentAt(clock.millis())
+                ? signer
+                : unproven(code, signer.name(), from, true, OLD_DATE);
+    }
+
+    private Sender stranger(
+            int code, String name, IpAddress from, boolean isForwarded, AccessRules now) {
+        if (now.whiteAddresses().contains(from)) {
+            return Sender.nameless(Proof.WHITE_ADDRESS, from, isForwarded);
+        }
+        // An unknown name may be a mistyped password, and endless new ones would fill the log.
+        String known = now.user(name).isPresent() ? name : "";
+        return unproven(
+                code, known, from, isForwarded, name.isEmpty() ? UNSIGNED : WRONG_SIGNATURE);
+    }
+
+    private Sender unproven(
+            int code, String claimed, IpAddress from, boolean isForwarded, String why) {
+        boolean refuses = !isLogOnly();
+        audit.refused(refuses, claimed, from, code, why);
+        if (refuses) {
+            throw new RequestRefused(ResponseCode.NO_PERMISSION, NOT_AUTHENTICATED + why);
+        }
+        return Sender.nameless(Proof.NOT_ASKED, from, isForwarded);
+    }
+
+    /**
+     * Whether a server that does not sign may connect from this address.
+     *
+     * @param what it wants, for the audit log
+     */
+    public boolean admitsServer(InetAddress peer, String what) {
+        IpAddress from = IpAddress.of(peer);
+        boolean isKnown =
+                config.trustedServerAddresses().contains(from)
+                        || rules().whiteAddresses().contains(from);
+        if (config.isEnabled() && isKnown) {
+            return true;
+        }
+        boolean isAdmitted = (!config.isEnabled() || isLogOnly()) && isAdminAddress(from);
+        if (config.isEnabled() || !isAdmitted) {
+            String key =
+                    (config.isEnabled()
+                                    ? AccessKeys.TRUSTED_SERVER_ADDRESSES
+                                    : AccessKeys.ADMIN_ADDRESSES)
+                            .name();
+            audit.refused(!isAdmitted, "", from, what, "the address is not among " + key);
+        }
+        return isAdmitted;
+    }
+
+    private boolean isAdminAddress(IpAddress address) {
+        return config.adminAddresses().isEmpty() || config.adminAddresses().contains(address);
+    }
+
+    private void requireAdminAddress(Sender sender, int code, Permission permission) {
+        if (permission.isRestricted() && !isAdminAddress(sender.address())) {
+            throw refusal(
+                    sender,
+                    code,
+                    RequestCode.nameOf(code)
+                            + " is not taken from "
+                            + sender.address()
+                            + ", which is not among the server's "
+                            + AccessKeys.ADMIN_ADDRESSES);
+        }
+    }
+
+    private RequestRefused refusal(Sender sender, int code, String why) {
+        audit.refused(true, sender.name(), sender.address(), code, why);
+        return new RequestRefused(ResponseCode.NO_PERMISSION, NOT_AUTHORIZED + why);
+    }
+
+    // ---- for Rights and AccessRequests
+
+    /**
+     * Refuses a sender who lacks a right, or only logs that.
+     *
+     * @param needs for the audit log
+     * @param shownNeeds for the sender
+     */
+    void deny(Sender sender, int code, Permission permission, String needs, String shownNeeds) {
+        boolean refuses =
+                !isLogOnly() || (permission.isRestricted() && !isAdminAddress(sender.address()));
+        audit.refused(refuses, sender.name(), sender.address(), code, "needs " + needs);
+        if (refuses) {
+            throw new RequestRefused(
+                    ResponseCode.NO_PERMISSION,
+                    NOT_AUTHORIZED + "user '" + sender.name() + "' needs " + shownNeeds);
+        }
+    }
+
+    /** Whether such a refusal has not been logged lately. If it has, this one is counted. */
+    boolean isNews(Sender sender, int code, int subject) {
+        return audit.isNews(sender.name(), sender.address(), code, subject);
+    }
+
+    AccessRules rules() {
+        return rules.get();
+    }
+
+    String rulesProblem() {
+        return rulesProblem.get();
+    }
+
+    boolean authorizes(int code) {
+        return config.authorizes() && !contains(unruledCodes, code);
+    }
+
+    boolean isLogOnly() {
+        return isLogOnly.getAsBoolean();
+    }
+
+    String cluster() {
+        return cluster;
+    }
+
+    private static boolean contains(int[] sortedCodes, int code) {
+        return Arrays.binarySearch(sortedCodes, code) >= 0;
+    }
+
+    /** Writes what is left of the audit log. */
+    @Override
+    public void close() {
+        audit.close();
+    }
+}

@@ -1,0 +1,303 @@
+package io.apogeemq.remoting.access;
+
+import io.apogeemq.common.access.AccessRules;
+import io.apogeemq.common.access.Action;
+import io.apogeemq.common.access.ResourceType;
+import io.apogeemq.common.access.User;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.access.Sender.Proof;
+import io.apogeemq.remoting.command.RemotingCommand;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What the sender of one request may do. Every question is put to the current rules, so whoever
+ * keeps this, like a waiting pull, learns that the user was revoked meanwhile.
+ *
+ * <pre>
+ * topic                                       is ruled by
+ * %RETRY%group                                the group; Pub counts as Sub
+ * %RETRY%group+topic                          the group and the topic
+ * holds messages of other topics, or tables   super users alone read or write its messages
+ * any other, also %DLQ%group and traces       its own name
+ * empty                                       the rules for all topics
+ * </pre>
+ *
+ * <p>Errors: {@code require} methods throw {@code RequestRefused}, or only log in that mode.
+ *
+ * <p>Threads: safe for any thread; the notes on a change are made by its handler.
+ *
+ * <p>Hot path: a question that is answered with yes allocates nothing, except about a retry topic.
+ */
+public final class Rights {
+    public static final List<Action> PUB = List.of(Action.PUB);
+    public static final List<Action> SUB = List.of(Action.SUB);
+    private static final List<Action> READ = List.of(Action.SUB, Action.GET);
+    private static final List<Action> SHOW = List.of(Action.LIST, Action.GET);
+
+    /** Of a request that nobody checks. */
+    public static final Rights ALL =
+            new Rights(null, Sender.nameless(Proof.NOT_ASKED, null, false), 0, null, null);
+
+    private static final String ALL_NAMES = "*";
+    private static final Set<String> INTERNAL_TOPICS =
+            Set.of(
+                    TopicName.SCHEDULE,
+                    TopicName.TRANSACTION_HALF,
+                    TopicName.TRANSACTION_OP,
+                    TopicName.TRANSACTION_CHECK_EXHAUSTED);
+
+    private final Guard guard;
+    private final Sender sender;
+    private final int code;
+    private final Permission permission;
+    private final AuditLog.Change change; // null: not in the audit log
+
+    Rights(Guard guard, Sender sender, int code, Permission permission, AuditLog.Change change) {
+        this.guard = guard;
+        this.sender = sender;
+        this.code = code;
+        this.permission = permission;
+        this.change = change;
+    }
+
+    /** Checks the permission that the request was declared with. */
+    public void check(RemotingCommand request) {
+        if (permission == null) {
+            return;
+        }
+        if (!isUnlimited()) {
+            requireCurrent();
+            permission.check(request, this);
+        } else if (change != null) {
+            noteNames(request);
+        }
+    }
+
+    private void noteNames(RemotingCommand request) {
+        try {
+            permission.check(request, this);
+        } catch (RuntimeException e) {
+            // The request is malformed, which its handler reports as it does without an audit log.
+        }
+    }
+
+    /** Tells the audit log how the request ended. */
+    public void answered(int responseCode) {
+        if (change != null) {
+            change.end(responseCode);
+        }
+    }
+
+    /** Adds a detail, never a secret, to the line that a change has in the audit log. */
+    public void note(String name, String value) {
+        if (change != null) {
+            change.note(name, value);
+        }
+    }
+
+    /** The name of the user or server; empty if there is none. */
+    public String user() {
+        return sender.name();
+    }
+
+    Sender sender() {
+        return sender;
+    }
+
+    /** Whether no rule limits the sender. That holds for everybody while access control is off. */
+    public boolean isSuperUser() {
+        return isUnlimited() || isSuper(current());
+    }
+
+    /** Whether the user has been deleted or disabled since, or has lost the secret. */
+    public boolean isRevoked() {
+        return !isUnlimited() && !guard.isLogOnly() && current() == null;
+    }
+
+    // ---- topics and groups
+
+    public void requireTopic(String topic, List<Action> anyOf) {
+        note("topic", topic);
+        if (!allowsTopic(topic, anyOf)) {
+            deny(anyOf, "topic", topic);
+        }
+    }
+
+    public void requireGroup(String group, List<Action> anyOf) {
+        note("group", group);
+        if (!allows(ResourceType.GROUP, group, anyOf)) {
+            deny(anyOf, "group", group);
+        }
+    }
+
+    /** Sub on both. */
+    public void requireConsuming(String group, String topic) {
+        requireGroup(group, SUB);
+        requireTopic(topic, SUB);
+    }
+
+    /** Sub or Get, to see the messages of a topic without consuming them. */
+    public void requireReading(String topic) {
+        requireTopic(topic, isInternal(topic) ? SUB : READ);
+    }
+
+    /** The same for a message that was found by its offset. */
+    public void requireReadingStored(String topic) {
+        requireStored(topic, isInternal(topic) ? SUB : READ);
+    }
+
+    /** For the topic of a message that was found by its offset. The refusal does not name it. */
+    public void requireStored(String topic, List<Action> anyOf) {
+        note("topic", topic);
+        if (!allowsTopic(topic, anyOf) && isWorthTelling(anyOf, topic)) {
+            guard.deny(
+                    sender,
+                    code,
+                    permission,
+                    needs(anyOf, "topic", topic),
+                    text(anyOf) + " on the topic of that message");
+        }
+    }
+
+    /** Whether the sender may still be handed a message of this topic; logs nothing. */
+    public boolean mayUse(String topic, List<Action> anyOf) {
+        return allowsTopic(topic, anyOf) || guard.isLogOnly();
+    }
+
+    public void requireCluster(List<Action> anyOf) {
+        if (!isUnlimited() && !allows(ResourceType.CLUSTER, guard.cluster(), anyOf)) {
+            deny(anyOf, "cluster", guard.cluster());
+        }
+    }
+
+    /** List on all topics or groups, or Get on the cluster. */
+    public void requireListing(ResourceType type) {
+        if (!allows(type, "", SHOW) && !allows(ResourceType.CLUSTER, guard.cluster(), SHOW)) {
+            deny(List.of(Action.LIST), type == ResourceType.TOPIC ? "topic" : "group", "");
+        }
+    }
+
+    // ---- beyond rules
+
+    public void requireSuperUser() {
+        if (!isSuperUser()) {
+            deny("to be a super user");
+        }
+    }
+
+    void requireServer() {
+        if (!isSuperUser()) {
+            deny("to be a server: sign with " + AccessKeys.INNER_CREDENTIALS);
+        }
+    }
+
+    private void requireCurrent() {
+        if (current() == null) {
+            deny("to be an enabled user");
+        }
+    }
+
+    // ---- decisions
+
+    private boolean allowsTopic(String topic, List<Action> anyOf) {
+        if (isUnlimited()) {
+            return true;
+        }
+        if (TopicName.isRetry(topic)) {
+            return allowsRetries(topic.substring(TopicName.RETRY_PREFIX.length()), anyOf);
+        }
+        if (isInternal(topic) && guard.authorizes(code) && isAboutMessages(anyOf)) {
+            return isSuperUser();
+        }
+        return allows(ResourceType.TOPIC, topic, anyOf);
+    }
+
+    private boolean allowsRetries(String name, List<Action> anyOf) {
+        List<Action> actions = anyOf.equals(PUB) ? SUB : anyOf;
+        int plus = name.indexOf('+');
+        return plus < 0
+                ? allows(ResourceType.GROUP, name, actions)
+                : allows(ResourceType.GROUP, name.substring(0, plus), actions)
+                        && allows(ResourceType.TOPIC, name.substring(plus + 1), actions);
+    }
+
+    private static boolean isInternal(String topic) {
+        return topic.startsWith(TopicName.SYSTEM_PREFIX) || INTERNAL_TOPICS.contains(topic);
+    }
+
+    private static boolean isAboutMessages(List<Action> anyOf) {
+        return anyOf.equals(SUB) || anyOf.equals(PUB);
+    }
+
+    private boolean allows(ResourceType type, String name, List<Action> anyOf) {
+        if (isUnlimited()) {
+            return true;
+        }
+        AccessRules rules = guard.rules();
+        User user = sender.userIn(rules);
+        if (user == null || !guard.authorizes(code)) {
+            return user != null;
+        }
+        String resource = name.isEmpty() ? ALL_NAMES : name;
+        for (int i = 0; i < anyOf.size(); i++) {
+            if (rules.decide(user, anyOf.get(i), type, resource, sender.address()).isAllowed()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isUnlimited() {
+        return switch (sender.proof()) {
+            case NOT_ASKED, SERVER, SERVER_ADDRESS -> true;
+            case USER, WHITE_ADDRESS -> guard.rules().whiteAddresses().contains(sender.address());
+        };
+    }
+
+    private User current() {
+        return sender.userIn(guard.rules());
+    }
+
+    private static boolean isSuper(User user) {
+        return user != null && user.isSuper();
+    }
+
+    // ---- refusals
+
+    private void deny(List<Action> anyOf, String type, String name) {
+        if (isWorthTelling(anyOf, name)) {
+            deny(needs(anyOf, type, name));
+        }
+    }
+
+    /** A client that would be refused may send at full speed in log-only mode: that builds no texts. */
+    private boolean isWorthTelling(List<Action> anyOf, String name) {
+        return !guard.isLogOnly()
+                || permission.isRestricted()
+                || guard.isNews(sender, code, 31 * anyOf.get(0).ordinal() + name.hashCode());
+    }
+
+    private void deny(String needs) {
+        guard.deny(sender, code, permission, needs, needs);
+    }
+
+    private static String needs(List<Action> anyOf, String type, String name) {
+        if (type.equals("topic") && isInternal(name) && isAboutMessages(anyOf)) {
+            return "to be a super user for the internal topic " + AuditLog.quoted(name);
+        }
+        if (type.equals("topic") && TopicName.isRetry(name)) {
+            String group = name.substring(TopicName.RETRY_PREFIX.length());
+            return needs(anyOf.equals(PUB) ? SUB : anyOf, "group", group);
+        }
+        return text(anyOf)
+                + " on "
+                + (name.isEmpty() ? "all " + type + "s" : type + " " + AuditLog.quoted(name));
+    }
+
+    /** Like {@code Sub or Get}. */
+    static String text(List<Action> anyOf) {
+        return anyOf.stream().map(Action::toString).collect(Collectors.joining(" or "));
+    }
+}

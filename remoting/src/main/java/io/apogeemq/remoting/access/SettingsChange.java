@@ -1,0 +1,48 @@
+package io.apogeemq.remoting.access;
+
+import io.apogeemq.common.config.ConfigKey;
+import io.apogeemq.common.config.ConfigSchema;
+import io.apogeemq.common.config.ConfigSetting;
+import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.server.RequestRefused;
+import java.util.Map;
+import java.util.Optional;
+
+/** Keeps whoever may change the settings of a server from granting itself more. Threads: stateless. */
+public final class SettingsChange {
+    private SettingsChange() {}
+
+    /**
+     * Notes the changes for the audit log, and refuses those to access control. A super user may
+     * switch the log-only mode.
+     */
+    public static void check(
+            Map<String, String> changes, ConfigSchema schema, ConfigValues now, Rights rights) {
+        changes.forEach(
+                (name, value) -> {
+                    Optional<ConfigKey> key = schema.key(name).filter(ConfigKey::hasEffect);
+                    // An unknown key may be a misspelled secret one.
+                    rights.note(
+                            "settings",
+                            key.map(it -> name + "=" + new ConfigSetting(it, value, "").shownText())
+                                    .orElse("?"));
+                    if (key.isPresent() && AccessKeys.contains(name)) {
+                        check(key.get(), value, now, rights);
+                    }
+                });
+    }
+
+    private static void check(ConfigKey key, String value, ConfigValues now, Rights rights) {
+        // A secret is not compared: the answer would tell whether it was guessed.
+        if (value.equals(now.text(key)) && (!key.isSecret() || value.isEmpty())) {
+            return;
+        }
+        if (!key.isReloadable()) {
+            throw new RequestRefused(
+                    ResponseCode.NO_PERMISSION,
+                    "tools can't change '" + key + "': edit the config file and restart");
+        }
+        rights.requireSuperUser();
+    }
+}
