@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.client;
 
+import io.apogeemq.remoting.tls.Failures;
 import io.apogeemq.remoting.tls.TlsClient;
 import io.apogeemq.remoting.transport.ChannelConnection;
 import io.apogeemq.remoting.transport.Channels;
@@ -150,7 +151,10 @@ final class ConnectionPool {
     private void hand(
             String address, Channel channel, CompletableFuture<ChannelConnection> opened) {
         ChannelConnection connection = channel.pipeline().get(ChannelConnection.class);
-        if (connection == null || !opened.complete(connection)) {
+        if (connection == null && tls != null) {
+            opened.completeExceptionally(
+                    new RemotingException.Closed(address, Failures.CLOSED_AFTER_HANDSHAKE));
+        } else if (connection == null || !opened.complete(connection)) {
             channel.close();
             opened.completeExceptionally(new RemotingException.Closed(address));
         } else if (closed) { // while the connection was opened

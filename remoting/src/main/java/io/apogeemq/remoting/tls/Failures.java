@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.tls;
 
+import io.netty.handler.ssl.SslClosedEngineException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
@@ -41,7 +42,7 @@ public final class Failures {
             return new TlsException("the server did not finish the TLS handshake in time", failure);
         }
         boolean isClosed = failure instanceof IOException && !(failure instanceof SSLException);
-        if (isClosed || failure instanceof NotSslRecordException) {
+        if (isClosed || failure instanceof SslClosedEngineException || failure instanceof NotSslRecordException) {
             return new TlsException(
                     "the server ended the TLS handshake; check that its tls.server.mode is not"
                             + " disabled, and that it needs no other client certificate; its log"

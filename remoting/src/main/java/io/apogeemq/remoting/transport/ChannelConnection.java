@@ -363,9 +363,8 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
 
     private void closeAfter(Throwable cause) {
         isClosing = true;
-        Throwable inner = cause instanceof DecoderException ? cause.getCause() : cause; // of TLS
-        if (inner instanceof IOException) {
-            log.debug("connection broken peer={} cause={}", remoteAddress, inner.getMessage());
+        if (cause instanceof IOException || cause instanceof DecoderException) { // the latter: TLS
+            log.debug("connection broken peer={} cause={}", remoteAddress, cause.getMessage());
         } else {
             log.warn("closing a connection after an internal error peer={}", remoteAddress, cause);
         }

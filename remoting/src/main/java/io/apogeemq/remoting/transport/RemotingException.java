@@ -44,7 +44,7 @@ public class RemotingException extends RuntimeException {
             super("connection to '" + peer + "' is closed", null);
         }
 
-        Closed(Object peer, String reason) {
+        public Closed(Object peer, String reason) {
             super("connection to '" + peer + "' is closed: " + reason, null);
         }
     }

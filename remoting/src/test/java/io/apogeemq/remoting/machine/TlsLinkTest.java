@@ -1,0 +1,137 @@
+package io.apogeemq.remoting.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.remoting.server.TestPorts;
+import io.apogeemq.remoting.tls.TestAuthority;
+import io.apogeemq.remoting.tls.TlsSettings;
+import io.apogeemq.remoting.transport.EventLoops;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Timeout(value = 2, unit = TimeUnit.MINUTES)
+class TlsLinkTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String HOST = "127.0.0.1";
+
+    private final List<AutoCloseable> opened = new ArrayList<>();
+    private final int port = TestPorts.next();
+    @TempDir private Path folder;
+
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable part : opened) {
+            part.close();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"enforcing, true, TLSv1.3", "permissive, true, TLSv1.2", "permissive, false, ''"})
+    void carriesALogWithCertificatesOnBothSides(String mode, String tls, String protocol)
+            throws IOException {
+        var authority = new TestAuthority(folder, "ca");
+        Map<String, String> master = authority.settings(authority.issue("master", HOST));
+        master.putAll(Map.of("tls.server.mode", mode, "tls.server.need.client.auth", "require"));
+        Map<String, String> slave = authority.settings(authority.issue("slave"));
+        slave.putAll(Map.of("tls.enable", tls, "tls.protocols", protocol));
+        byte[] log = new byte[1_000_003];
+        new Random(1).nextBytes(log);
+        CompletableFuture<String> served = serve(master, log);
+
+        try (Link link = machine(slave).connect(HOST + ':' + port, PATIENCE)) {
+            link.write(ByteBuffer.allocate(8).putLong(0, 77), ByteBuffer.allocate(0));
+
+            assertEquals(77, read(link, Long.BYTES).getLong());
+            assertEquals(ByteBuffer.wrap(log), read(link, log.length));
+            assertEquals("ok", served.join());
+            assertEquals(-1, link.read(ByteBuffer.allocate(1)));
+        }
+    }
+
+    @Test
+    void anEnforcingPortRefusesPlaintext() throws IOException {
+        CompletableFuture<String> served =
+                serve(Map.of("tls.server.mode", "enforcing"), new byte[1]);
+
+        try (Link link = machine(Map.of()).connect(HOST + ':' + port, PATIENCE)) {
+            link.write(ByteBuffer.allocate(8), ByteBuffer.allocate(0));
+
+            assertThrows(IOException.class, () -> read(link, 1));
+            assertEquals("it is plaintext, and tls.server.mode is enforcing", served.join());
+        }
+    }
+
+    @Test
+    void aMasterWithAnotherNameIsRefused() throws IOException {
+        var authority = new TestAuthority(folder, "ca");
+        CompletableFuture<String> served =
+                serve(authority.settings(authority.issue("master")), new byte[1]);
+        Map<String, String> slave = authority.settings(authority.issue("slave"));
+        slave.put("tls.enable", "true");
+
+        var refused =
+                assertThrows(
+                        IOException.class,
+                        () -> machine(slave).connect(HOST + ':' + port, PATIENCE));
+
+        assertTrue(refused.getMessage().contains("is not for '127.0.0.1'"), refused.getMessage());
+        assertTrue(!served.join().equals("ok"));
+    }
+
+    @Test
+    void aPortAcceptsWhetherOrNotItsProcessAnswersHandshakes() throws IOException {
+        opened.add(machine(Map.of()).listen(HOST, port));
+
+        assertTrue(machine(Map.of("tls.enable", "true")).isAccepted(HOST + ':' + port, PATIENCE));
+    }
+
+    /** Answers one link with its first eight bytes and the log; yields "ok" or the failure. */
+    private CompletableFuture<String> serve(Map<String, String> settings, byte[] log)
+            throws IOException {
+        Link.Port listening = machine(settings).listen(HOST, port);
+        opened.add(listening);
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try (Link link = listening.accept()) {
+                        link.write(read(link, Long.BYTES), ByteBuffer.wrap(log));
+                        return "ok";
+                    } catch (IOException e) {
+                        return String.valueOf(e.getMessage());
+                    }
+                },
+                task -> new Thread(task, "master").start());
+    }
+
+    private Machine machine(Map<String, String> settings) {
+        var loops = new EventLoops("link", 1, EventLoops.Transport.NIO, TlsSettings.of(settings));
+        opened.add(loops);
+        return Machine.of(loops);
+    }
+
+    private static ByteBuffer read(Link link, int bytes) throws IOException {
+        ByteBuffer buffer = ByteBuffer.allocate(bytes);
+        while (buffer.hasRemaining()) {
+            if (link.read(buffer) < 0) {
+                throw new EOFException();
+            }
+        }
+        return buffer.flip();
+    }
+}

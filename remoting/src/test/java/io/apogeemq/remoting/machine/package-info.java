@@ -1,0 +1,2 @@
+/** Tests of links over real sockets. */
+package io.apogeemq.remoting.machine;

@@ -1,0 +1,2 @@
+/** Tests of TLS, and the authority that issues their certificates. */
+package io.apogeemq.remoting.tls;
