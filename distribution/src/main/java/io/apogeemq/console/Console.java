@@ -43,9 +43,8 @@ public final class Console implements AutoCloseable {
     private final ConsoleConfig config;
     private final String nameServers;
     private final Fanout fanout = new Fanout();
-    private final EventLoops loops = new EventLoops("console-io", 1, EventLoops.Transport.AUTO);
-    private final HttpServer server =
-            new HttpServer("console", loops, LIMITS, request -> site().handle(request));
+    private final EventLoops loops;
+    private final HttpServer server;
 
     private Site site; // guarded by this
     private boolean isClosed; // guarded by this
@@ -53,6 +52,8 @@ public final class Console implements AutoCloseable {
     private Console(ConsoleConfig config, String nameServers) {
         this.config = config;
         this.nameServers = nameServers;
+        this.loops = new EventLoops("console-io", 1, EventLoops.Transport.AUTO, config.tls());
+        this.server = new HttpServer("console", loops, LIMITS, request -> site().handle(request));
     }
 
     /**
@@ -80,7 +81,11 @@ public final class Console implements AutoCloseable {
     /** Where a browser on this machine finds it. */
     public String url() {
         String host = server.address().isAnyLocalAddress() ? "localhost" : config.bindAddress();
-        return "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + server.port();
+        return server.scheme()
+                + "://"
+                + (host.contains(":") ? "[" + host + "]" : host)
+                + ":"
+                + server.port();
     }
 
     /** What a visitor on this machine may do. Others never get more than {@link Policy#PUBLIC}. */
@@ -121,7 +126,8 @@ public final class Console implements AutoCloseable {
     private Site build() {
         Set<String> hosts = new HashSet<>(config.hosts());
         hosts.add(config.bindAddress());
-        AdminClient admin = AdminClient.connect(nameServers);
+        AdminClient admin =
+                AdminClient.connect(nameServers, settings -> settings.tls(config.tls().client()));
         var all = new Site(new Guard(policy(), hosts), nameServers);
         all.onClose(admin::close);
         var roster = new Roster(admin, fanout);

@@ -1,5 +1,6 @@
 package io.apogeemq.console;
 
+import io.apogeemq.remoting.tls.TlsSettings;
 import java.util.Set;
 
 /**
@@ -8,13 +9,20 @@ import java.util.Set;
  * @param port 0 for any free one
  * @param hosts the names under which it is reached, besides localhost and its bind address
  * @param isReadOnly whether it refuses changes even on loopback
+ * @param tls of its port, and of its connections to the cluster
  */
-public record ConsoleConfig(String bindAddress, int port, Set<String> hosts, boolean isReadOnly) {
+public record ConsoleConfig(
+        String bindAddress, int port, Set<String> hosts, boolean isReadOnly, TlsSettings tls) {
     public static final String LOOPBACK = "127.0.0.1";
     public static final int DEFAULT_PORT = 8280;
 
     public ConsoleConfig {
         hosts = Set.copyOf(hosts);
+    }
+
+    /** With the default settings of TLS. */
+    public ConsoleConfig(String bindAddress, int port, Set<String> hosts, boolean isReadOnly) {
+        this(bindAddress, port, hosts, isReadOnly, TlsSettings.DEFAULT);
     }
 
     /** For this machine alone. */
@@ -24,6 +32,10 @@ public record ConsoleConfig(String bindAddress, int port, Set<String> hosts, boo
 
     /** The same on another port. */
     public ConsoleConfig onPort(int other) {
-        return new ConsoleConfig(bindAddress, other, hosts, isReadOnly);
+        return new ConsoleConfig(bindAddress, other, hosts, isReadOnly, tls);
+    }
+
+    public ConsoleConfig withTls(TlsSettings other) {
+        return new ConsoleConfig(bindAddress, port, hosts, isReadOnly, other);
     }
 }

@@ -159,7 +159,7 @@ public final class BrokerMain implements ServerProgram {
 
     /** The io threads of a broker. */
     static EventLoops ioThreads(ConfigValues values, Consumer<String> warn) {
-        return IoThreads.start(
+        return TlsStart.ioThreads(
                 Math.min(MAX_IO_THREADS, Runtime.getRuntime().availableProcessors()),
                 values.enumOf(BrokerConfigKeys.IO_TRANSPORT, EventLoops.Transport.class),
                 values,

@@ -50,7 +50,12 @@ public final class ConsoleMain implements ServerProgram {
         if (nameServers.isBlank()) {
             throw new ParseException("name the NameServers with -n, or in NAMESRV_ADDR");
         }
-        ConsoleConfig config = ConsoleOptions.ALONE.read(line, ConsoleConfig.DEFAULT_PORT);
+        ConsoleConfig config =
+                ConsoleOptions.ALONE
+                        .read(line, ConsoleConfig.DEFAULT_PORT)
+                        .withTls(
+                                TlsStart.checkedSettings(
+                                        start.environment(), start.warnings()::add));
         Console console = ConsoleOptions.ALONE.start(start, config, nameServers);
         try {
             console.wake();

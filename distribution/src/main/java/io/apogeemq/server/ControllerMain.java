@@ -68,7 +68,7 @@ public final class ControllerMain implements ServerProgram {
         EventLoops loops =
                 start.parts()
                         .add(
-                                IoThreads.start(
+                                TlsStart.ioThreads(
                                         1,
                                         EventLoops.Transport.AUTO,
                                         config.values(),

@@ -67,7 +67,7 @@ public final class NamesrvMain implements ServerProgram {
         EventLoops loops =
                 start.parts()
                         .add(
-                                IoThreads.start(
+                                TlsStart.ioThreads(
                                         ioThreads,
                                         EventLoops.Transport.AUTO,
                                         config.values(),

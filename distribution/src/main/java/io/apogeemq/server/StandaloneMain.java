@@ -93,6 +93,7 @@ public final class StandaloneMain implements ServerProgram {
         }
         if (!line.hasOption("noConsole")) {
             String nameServer = server.nameServerAddress();
+            console = console.withTls(TlsStart.settings(values));
             lines.add(
                     ConsoleOptions.line(ConsoleOptions.EMBEDDED.start(start, console, nameServer)));
         }

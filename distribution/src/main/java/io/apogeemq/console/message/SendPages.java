@@ -95,7 +95,7 @@ public final class SendPages {
     private Form form(Call call, Target target) {
         admin.topics().route(target.topic());
         String url =
-                "http://"
+                (call.request().isSecure() ? "https://" : "http://")
                         + call.request().header("Host").orElse("localhost")
                         + Link.topic(target.topic()).slash("messages").api();
         return new Form(

@@ -1,7 +1,7 @@
 package io.apogeemq.remoting.tls;
 
-import io.netty.handler.ssl.SslClosedEngineException;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslClosedEngineException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import java.util.Locale;
@@ -31,6 +31,14 @@ public final class Failures {
         return text.substring(0, Math.min(text.length(), MAX_REASON_CHARS));
     }
 
+    /** For the log of the side that accepted the connection. */
+    static String ofServer(Throwable failure) {
+        String reason = reason(failure);
+        return reason.toLowerCase(Locale.ROOT).contains("alert")
+                ? "the client ended the TLS handshake; it may not trust the certificate: " + reason
+                : "its TLS handshake failed: " + reason;
+    }
+
     /** For the side that opened the connection. */
     public static TlsException ofClient(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -42,7 +50,9 @@ public final class Failures {
             return new TlsException("the server did not finish the TLS handshake in time", failure);
         }
         boolean isClosed = failure instanceof IOException && !(failure instanceof SSLException);
-        if (isClosed || failure instanceof SslClosedEngineException || failure instanceof NotSslRecordException) {
+        if (isClosed
+                || failure instanceof SslClosedEngineException
+                || failure instanceof NotSslRecordException) {
             return new TlsException(
                     "the server ended the TLS handshake; check that its tls.server.mode is not"
                             + " disabled, and that it needs no other client certificate; its log"

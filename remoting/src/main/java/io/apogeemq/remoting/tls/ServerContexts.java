@@ -39,7 +39,9 @@ final class ServerContexts {
     private static final int CACHED_SESSIONS = 1024;
 
     private final ServerTls settings;
-    private final Renewing<Map<Protocol, SslContext>> contexts;
+    private final Renewing<Served> contexts;
+
+    private record Served(Map<Protocol, SslContext> byProtocol, Instant expires) {}
 
     ServerContexts(ServerTls settings) {
         this.settings = settings;
@@ -50,7 +52,11 @@ final class ServerContexts {
     }
 
     SslContext get(Protocol protocol) {
-        return contexts.get().get(protocol);
+        return contexts.get().byProtocol().get(protocol);
+    }
+
+    Instant expiry() {
+        return contexts.get().expires();
     }
 
     private boolean verifiesClients() {
@@ -61,8 +67,7 @@ final class ServerContexts {
         return verifiesClients() ? settings.trusted() : Optional.empty();
     }
 
-    private Map<Protocol, SslContext> build(Map<Path, PemFile> files)
-            throws GeneralSecurityException, SSLException {
+    private Served build(Map<Path, PemFile> files) throws GeneralSecurityException, SSLException {
         if (verifiesClients() && settings.trusted().isEmpty()) {
             throw new TlsException(
                     "tls.server.need.client.auth needs tls.server.trustCertPath, the issuers of"
@@ -81,8 +86,9 @@ final class ServerContexts {
             }
             built.put(protocol, builder.build());
         }
-        announce(identity);
-        return built;
+        Instant expires = identity.certificate().getNotAfter().toInstant();
+        announce(identity, expires);
+        return new Served(built, expires);
     }
 
     private Identity identity(Map<Path, PemFile> files) throws GeneralSecurityException {
@@ -131,8 +137,7 @@ final class ServerContexts {
         };
     }
 
-    private static void announce(Identity identity) {
-        Instant expires = identity.certificate().getNotAfter().toInstant();
+    private static void announce(Identity identity, Instant expires) {
         log.info(
                 "serving TLS subject={} expires={} provider={}",
                 identity,

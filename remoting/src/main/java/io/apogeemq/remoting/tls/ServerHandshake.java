@@ -139,7 +139,7 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
         if (failure == null) {
             channel.pipeline().remove(this);
         } else if (!(failure instanceof ClosedChannelException)) {
-            server.refused(channel, "its TLS handshake failed: " + Failures.reason(failure));
+            server.refused(channel, Failures.ofServer(failure));
         }
     }
 

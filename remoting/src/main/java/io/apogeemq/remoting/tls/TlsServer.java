@@ -7,6 +7,7 @@ import io.apogeemq.remoting.tls.ServerTls.ClientCertificate;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
@@ -61,6 +62,21 @@ public final class TlsServer implements AutoCloseable {
 
     public TlsMode mode() {
         return settings.mode();
+    }
+
+    /**
+     * When the certificate that the next client gets expires. Reads its files, so it blocks. Empty if
+     * they can't be used, and without any work if none is configured or TLS is disabled.
+     */
+    public Optional<Instant> certificateExpiry() {
+        if (settings.keys().isEmpty() || mode() == TlsMode.DISABLED) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(contexts().expiry());
+        } catch (TlsException e) {
+            return Optional.empty(); // the start and each handshake report it
+        }
     }
 
     /**

@@ -61,7 +61,8 @@ final class EchoPort implements RequestReceiver, AutoCloseable {
     }
 
     CompletableFuture<byte[]> echo(RemotingClient client, byte[] body) {
-        return client.call(address(), RemotingCommand.request(1, CommandHeader.EMPTY, body), PATIENCE)
+        return client.call(
+                        address(), RemotingCommand.request(1, CommandHeader.EMPTY, body), PATIENCE)
                 .thenApply(
                         answer -> {
                             byte[] bytes = answer.bodyBytes();

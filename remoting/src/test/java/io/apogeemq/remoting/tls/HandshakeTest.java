@@ -156,7 +156,8 @@ class HandshakeTest {
         Socket socket = send(JdkPeer.clientHello());
         assertEquals(Records.HANDSHAKE, socket.getInputStream().read());
 
-        socket.getOutputStream().write(new byte[] {'G', 'E', 'T', ' ', '/', '\r', '\n', '\r', '\n'});
+        socket.getOutputStream()
+                .write(new byte[] {'G', 'E', 'T', ' ', '/', '\r', '\n', '\r', '\n'});
 
         awaitEnd(socket);
     }

@@ -78,7 +78,8 @@ class PemFilesTest {
     @Test
     void readsOneFileWithEverythingInAnyOrderAndEncoding() throws IOException {
         String[] certificates = Files.readString(ec.certificate()).split("(?=-----BEGIN)", -1);
-        String text = "Bag Attributes\n" + certificates[1] + Files.readString(ec.key()) + certificates[0];
+        String text =
+                "Bag Attributes\n" + certificates[1] + Files.readString(ec.key()) + certificates[0];
         for (byte[] saved :
                 List.of(
                         text.getBytes(UTF_16),
@@ -118,7 +119,8 @@ class PemFilesTest {
         try {
             Identity read =
                     Identity.of(
-                            new PemFile(Path.of("a"), TestAuthority.pem("CERTIFICATE", certificate)),
+                            new PemFile(
+                                    Path.of("a"), TestAuthority.pem("CERTIFICATE", certificate)),
                             new PemFile(Path.of("b"), TestAuthority.pem("PRIVATE KEY", key)),
                             "");
             assertEquals(1, read.chain().size());
@@ -132,7 +134,8 @@ class PemFilesTest {
     }
 
     private static String problem(Path certificate, Path key, String password) {
-        return assertThrows(TlsException.class, () -> read(certificate, key, password)).getMessage();
+        return assertThrows(TlsException.class, () -> read(certificate, key, password))
+                .getMessage();
     }
 
     private static Path openssl(Path key, String command) throws IOException, InterruptedException {

@@ -55,6 +55,7 @@ class TlsConnectionTest {
             assertOutcome(tls, port.attempt(ClientTls.unverified()));
 
             TlsProbe probe = TlsProbe.of(port.address(), EchoPort.PATIENCE);
+            assertEquals(Optional.empty(), port.loops().tls().certificateExpiry());
             assertEquals(mode, probe.mode());
             assertEquals(mode != TlsMode.DISABLED, probe.isGenerated());
         }
@@ -185,6 +186,7 @@ class TlsConnectionTest {
             assertEquals(first, expiry(port));
             Files.copy(next.key(), used.key(), StandardCopyOption.REPLACE_EXISTING);
 
+            assertEquals(Optional.of(second), port.loops().tls().certificateExpiry());
             assertEquals(second, expiry(port));
             port.echo(open, new byte[1]).join();
             assertEquals(connection, open.openConnection(port.address()));
@@ -232,6 +234,7 @@ class TlsConnectionTest {
     }
 
     private static void assertOutcome(String expected, String outcome) {
-        assertTrue(expected.equals("ok") ? outcome.equals("ok") : outcome.contains(expected), outcome);
+        assertTrue(
+                expected.equals("ok") ? outcome.equals("ok") : outcome.contains(expected), outcome);
     }
 }

@@ -48,7 +48,8 @@ class TlsSettingsTest {
         TlsSettings settings = server(values("tlsServerKeyPath=own.key"));
 
         assertEquals(
-                Optional.of(new KeyFiles(Path.of("file.pem"), Path.of("own.key"), "of the property")),
+                Optional.of(
+                        new KeyFiles(Path.of("file.pem"), Path.of("own.key"), "of the property")),
                 settings.server().keys());
     }
 
@@ -112,7 +113,8 @@ class TlsSettingsTest {
     @Test
     void aWrongValueIsNamedWithItsPlace() {
         var wrong =
-                assertThrows(ConfigException.class, () -> server(values("\ntlsServerMode=enforce")));
+                assertThrows(
+                        ConfigException.class, () -> server(values("\ntlsServerMode=enforce")));
 
         assertEquals(
                 "config key 'tlsServerMode' (broker.conf:2) is 'enforce'; expected one of"

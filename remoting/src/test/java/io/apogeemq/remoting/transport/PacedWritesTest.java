@@ -2,7 +2,6 @@ package io.apogeemq.remoting.transport;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.remoting.command.FrameEncoder;
@@ -38,12 +37,12 @@ class PacedWritesTest {
 
     private final EventLoops loops = new EventLoops("paced", 1, EventLoops.Transport.AUTO);
     private final List<ByteBuf> leases = new CopyOnWriteArrayList<>();
+    private final ByteBuf mapped = Unpooled.directBuffer(PULLED_BYTES).writeZero(PULLED_BYTES);
     private volatile Channel accepted;
     private Socket peer;
 
     /** Answers with slices of one buffer, as of the log; writing the records of sends fails. */
     private final class Log extends IdleReceiver {
-        private final ByteBuf mapped = Unpooled.directBuffer(PULLED_BYTES).writeZero(PULLED_BYTES);
         private boolean hasStaged;
 
         @Override
@@ -87,6 +86,7 @@ class PacedWritesTest {
     void stop() throws IOException {
         loops.close();
         peer.close();
+        mapped.release();
     }
 
     @Test
@@ -109,13 +109,13 @@ class PacedWritesTest {
         awaitBackPressure();
 
         assertTrue(leases.size() < PULLS);
-        long used = ((ByteBufAllocatorMetricProvider) loops.allocator()).metric().usedDirectMemory();
+        long used =
+                ((ByteBufAllocatorMetricProvider) loops.allocator()).metric().usedDirectMemory();
         assertTrue(used < 2L * PULLED_BYTES, used + " bytes");
 
-        accepted.close();
+        accepted.close().syncUninterruptibly();
 
         await().atMost(PATIENCE).until(() -> leases.stream().allMatch(it -> it.refCnt() == 0));
-        assertFalse(accepted.isOpen());
     }
 
     @Test

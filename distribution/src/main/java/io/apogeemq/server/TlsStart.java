@@ -1,0 +1,66 @@
+package io.apogeemq.server;
+
+import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.remoting.tls.TlsClient;
+import io.apogeemq.remoting.tls.TlsException;
+import io.apogeemq.remoting.tls.TlsMode;
+import io.apogeemq.remoting.tls.TlsServer;
+import io.apogeemq.remoting.tls.TlsSettings;
+import io.apogeemq.remoting.transport.EventLoops;
+import io.apogeemq.remoting.transport.EventLoops.Transport;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Reads the TLS settings of a process and tries its certificates, so that a mistake shows at the start.
+ *
+ * <p>Errors: {@link TlsException} if the process could not work. One that can work in plaintext starts
+ * with a warning, as RocketMQ does.
+ */
+final class TlsStart {
+    private TlsStart() {}
+
+    /** The io threads of a server, with its TLS. */
+    static EventLoops ioThreads(
+            int threads, Transport transport, ConfigValues values, Consumer<String> warn) {
+        TlsSettings tls = settings(values);
+        var loops = new EventLoops("io", threads, transport, tls);
+        try {
+            check(tls, loops.tls(), warn);
+            return loops;
+        } catch (TlsException e) {
+            loops.close();
+            throw e;
+        }
+    }
+
+    static TlsSettings settings(ConfigValues values) {
+        return TlsSettings.ofServer(values, System.getProperties());
+    }
+
+    /** For a program that has no file of settings. */
+    static TlsSettings checkedSettings(Map<String, String> environment, Consumer<String> warn) {
+        TlsSettings tls = TlsSettings.ofServer(environment, System.getProperties());
+        try (var server = new TlsServer(tls)) {
+            check(tls, server, warn);
+        }
+        return tls;
+    }
+
+    private static void check(TlsSettings tls, TlsServer server, Consumer<String> warn) {
+        tls.warnings().forEach(warn);
+        if (tls.client().isEnabled()) {
+            try (var client = new TlsClient(tls.client())) {
+                client.prepare();
+            }
+        }
+        try {
+            server.prepare();
+        } catch (TlsException e) {
+            if (tls.mode() == TlsMode.ENFORCING) {
+                throw e;
+            }
+            warn.accept("TLS is refused until this is mended: " + e.getMessage());
+        }
+    }
+}
