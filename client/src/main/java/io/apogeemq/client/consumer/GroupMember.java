@@ -8,7 +8,15 @@ import io.apogeemq.client.connection.QueueCalls;
 import io.apogeemq.client.connection.Registration;
 import io.apogeemq.client.connection.TopicRoute;
 import io.apogeemq.client.error.ClientConfigException;
+import io.apogeemq.client.error.ClientException;
+import io.apogeemq.client.error.TimedOutException;
 import io.apogeemq.client.offset.ConsumeOffsets;
+import io.apogeemq.client.offset.RemoteOffsets;
+import io.apogeemq.common.error.ErrorCategory;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import io.apogeemq.client.offset.QueueOffsets;
 import io.apogeemq.client.offset.StartOffsets;
 import io.apogeemq.client.rebalance.AllocationStrategy;
@@ -25,14 +33,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The common part of push and pull consumers: registers with brokers, takes part in rebalancing,
+ * The common part of all consumers: registers with brokers, takes part in rebalancing,
  * and pulls the assigned queues.
  *
  * <p>Threads: safe for any thread; {@link #start} and {@link #close} from one. Owns a rebalancing
- * thread when there are subscriptions, and the connections unless they are shared.
+ * thread when it pulls subscribed topics, and the connections unless they are shared.
  */
 final class GroupMember {
     private static final Logger log = LoggerFactory.getLogger(GroupMember.class);
+
+    /** Calls send at most two requests, each with its own timeout. */
+    private static final int LIMITS_TO_WAIT = 3;
 
     private final Settings settings;
     private final ClientConnections connections;
@@ -102,7 +113,7 @@ final class GroupMember {
                         timings,
                         this::startPulling);
         this.rebalancer =
-                subscriptions.topics().isEmpty()
+                subscriptions.pulled().isEmpty()
                         ? Optional.empty()
                         : Optional.of(
                                 new Rebalancer(
@@ -114,6 +125,32 @@ final class GroupMember {
                                         new QueueShares(subscriptions, queues, announcer),
                                         timings.rebalance(),
                                         connections.clock()));
+    }
+
+    /** A member without queues: what concerns pulls is never used. */
+    static GroupMember thatOnlyPops(
+            String group,
+            ConsumeFrom consumeFrom,
+            Map<String, FilterExpression> topics,
+            ClientConnections connections,
+            boolean ownsConnections) {
+        return new GroupMember(
+                new Settings(
+                        group,
+                        MessageModel.CLUSTERING,
+                        consumeFrom,
+                        0,
+                        AllocationStrategy.averagely(),
+                        false,
+                        false,
+                        new FlowLimits(1, 1, 1),
+                        new PullStyle(1, 1, false, false, false),
+                        ConsumerTimings.DEFAULT),
+                new Subscriptions(topics, topics.keySet(), connections.clock().millis()),
+                new RemoteOffsets(new QueueCalls(connections), group),
+                new PolledDelivery(new ReceivedMessages(1)),
+                connections,
+                ownsConnections);
     }
 
     Settings settings() {
@@ -213,6 +250,26 @@ final class GroupMember {
 
     boolean isClosed() {
         return closed.get();
+    }
+
+    /** Waits for a call of the application; fails with a {@link ClientException}. */
+    <T> T await(CompletableFuture<T> answer, String what) {
+        long limitMillis = connections.requestTimeout().toMillis() * LIMITS_TO_WAIT;
+        try {
+            return answer.get(limitMillis, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof ClientException known
+                    ? known
+                    : new ClientException(
+                            ErrorCategory.BUSY,
+                            what + " failed: " + e.getCause().getMessage(),
+                            e.getCause());
+        } catch (TimeoutException e) {
+            throw new TimedOutException(what, limitMillis, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ClientException(ErrorCategory.BUSY, what + " was interrupted", e);
+        }
     }
 
     private void repeat(Duration period, Runnable task) {

@@ -140,6 +140,9 @@ final class OperatorRequests implements ConsumerMember {
     }
 
     private ConsumeType consumeType() {
+        if (!subscriptions.popped().isEmpty()) {
+            return ConsumeType.CONSUME_POP;
+        }
         return listener.isPresent() ? ConsumeType.CONSUME_PASSIVELY : ConsumeType.CONSUME_ACTIVELY;
     }
 

@@ -123,11 +123,7 @@ final class OrderlyDelivery implements Delivery {
     }
 
     private void onFailure(HeldQueue queue, List<MessageExt> batch, ConsumeResult result) {
-        boolean isLast =
-                result == ConsumeResult.DEAD_LETTER
-                        || retries.maxRetries() != RetrySettings.NO_LIMIT
-                                && queue.failures() >= retries.maxRetries();
-        if (!isLast) {
+        if (!retries.isLast(result, queue.failures())) {
             repeat(queue, batch.size());
         } else if (sendBack.isEmpty()) {
             queue.messages().finish(batch);

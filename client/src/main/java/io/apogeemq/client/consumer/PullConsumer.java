@@ -8,7 +8,6 @@ import io.apogeemq.client.connection.QueueCalls;
 import io.apogeemq.client.error.ClientClosedException;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.error.ClientException;
-import io.apogeemq.client.error.TimedOutException;
 import io.apogeemq.client.offset.ConsumeOffsets;
 import io.apogeemq.client.offset.QueueOffsets;
 import io.apogeemq.client.offset.RemoteOffsets;
@@ -31,9 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
  * A member of a consumer group that polls for messages and commits its offsets itself.
@@ -61,9 +57,6 @@ import java.util.concurrent.TimeoutException;
  */
 public final class PullConsumer implements AutoCloseable {
     private static final int POLL_BATCH = 32;
-
-    /** Queries send at most two requests, each with its own timeout. */
-    private static final int LIMITS_TO_WAIT = 3;
 
     private final int batchSize;
     private final boolean isSubscribing;
@@ -134,7 +127,7 @@ public final class PullConsumer implements AutoCloseable {
      */
     public List<MessageQueue> queuesOf(String topic) {
         requireOpen();
-        return await(connections.routes().refresh(topic), "route of topic '" + topic + "'")
+        return member.await(connections.routes().refresh(topic), "route of topic '" + topic + "'")
                 .subscribeQueues();
     }
 
@@ -166,7 +159,7 @@ public final class PullConsumer implements AutoCloseable {
             giveUpOthers(share);
             List<MessageQueue> missing = member.queues().missing(share);
             for (MessageQueue queue : missing) {
-                await(connections.routes().route(queue.topic()), "route of " + queue);
+                member.await(connections.routes().route(queue.topic()), "route of " + queue);
                 member.requireAccepted(queue.topic(), filter);
                 subscriptions.assign(queue.topic(), filter);
             }
@@ -221,19 +214,19 @@ public final class PullConsumer implements AutoCloseable {
 
     /** Continues at the first stored message. */
     public void seekToBegin(MessageQueue queue) {
-        seek(queue, await(queueOffsets.min(queue), "min offset of " + queue));
+        seek(queue, member.await(queueOffsets.min(queue), "min offset of " + queue));
     }
 
     /** Continues after the last message. */
     public void seekToEnd(MessageQueue queue) {
-        seek(queue, await(queueOffsets.max(queue), "max offset of " + queue));
+        seek(queue, member.await(queueOffsets.max(queue), "max offset of " + queue));
     }
 
     /** The offset of the first message stored at this moment or later; the queue need not be held. */
     public long offsetAt(MessageQueue queue, Instant moment) {
         requireOpen();
-        await(connections.routes().route(queue.topic()), "route of " + queue);
-        return await(
+        member.await(connections.routes().route(queue.topic()), "route of " + queue);
+        return member.await(
                 queueOffsets.atTime(queue, moment.toEpochMilli()),
                 "offset at " + moment + " of " + queue);
     }
@@ -241,8 +234,8 @@ public final class PullConsumer implements AutoCloseable {
     /** The group's committed offset; empty if there is none. */
     public Optional<Long> committed(MessageQueue queue) {
         requireOpen();
-        await(connections.routes().route(queue.topic()), "route of " + queue);
-        long offset = await(offsets.stored(queue), "committed offset of " + queue);
+        member.await(connections.routes().route(queue.topic()), "route of " + queue);
+        long offset = member.await(offsets.stored(queue), "committed offset of " + queue);
         return offset == ConsumeOffsets.NONE ? Optional.empty() : Optional.of(offset);
     }
 
@@ -260,7 +253,7 @@ public final class PullConsumer implements AutoCloseable {
         requireOpen();
         List<CompletableFuture<Void>> answers = new ArrayList<>();
         next.forEach((queue, offset) -> answers.add(offsets.commit(queue, offset)));
-        answers.forEach(answer -> await(answer, "commit of group '" + group() + "'"));
+        answers.forEach(answer -> member.await(answer, "commit of group '" + group() + "'"));
     }
 
     /** Stops pulling and leaves the group, without a commit. A waiting poll returns no messages. */
@@ -280,25 +273,6 @@ public final class PullConsumer implements AutoCloseable {
     private void requireOpen() {
         if (member.isClosed()) {
             throw new ClientClosedException("consumer of group '" + group() + "'");
-        }
-    }
-
-    private <T> T await(CompletableFuture<T> answer, String what) {
-        long limitMillis = connections.requestTimeout().toMillis() * LIMITS_TO_WAIT;
-        try {
-            return answer.get(limitMillis, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof ClientException known
-                    ? known
-                    : new ClientException(
-                            ErrorCategory.BUSY,
-                            what + " failed: " + e.getCause().getMessage(),
-                            e.getCause());
-        } catch (TimeoutException e) {
-            throw new TimedOutException(what, limitMillis, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ClientException(ErrorCategory.BUSY, what + " was interrupted", e);
         }
     }
 

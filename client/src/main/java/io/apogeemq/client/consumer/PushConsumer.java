@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A member of a consumer group that calls a listener for every message of its topics.
@@ -52,6 +53,8 @@ import java.util.Optional;
  * restarts there. A failed message is delivered again after a growing delay, and after 16 retries
  * ends up in the group's dead-letter topic, {@code %DLQ%group}; see {@link ConsumeResult}.
  *
+ * <p>Members share out the queues, unless they {@linkplain Builder#pop() pop}.
+ *
  * <p>An open consumer keeps the process running, even after {@code main} returns.
  *
  * <p>The consumer waits for missing topics and servers.
@@ -63,6 +66,7 @@ public final class PushConsumer implements AutoCloseable {
     private final PushConsumerConfig config;
     private final Optional<LocalOffsets> localOffsets;
     private final GroupMember member;
+    private final Optional<PopDelivery> pops;
 
     private PushConsumer(
             PushConsumerConfig config,
@@ -87,7 +91,7 @@ public final class PushConsumer implements AutoCloseable {
         this.member =
                 new GroupMember(
                         settings,
-                        new Subscriptions(withRetryTopic(config), connections.clock().millis()),
+                        new Subscriptions(withRetryTopic(config), config.pops().isPresent() ? config.subscriptions().keySet() : Set.of(), connections.clock().millis()),
                         localOffsets.isPresent()
                                 ? localOffsets.get()
                                 : new RemoteOffsets(new QueueCalls(connections), config.group()),
@@ -99,6 +103,8 @@ public final class PushConsumer implements AutoCloseable {
                                 connections),
                         connections,
                         ownsConnections);
+        this.pops = config.pops().map(style -> new PopDelivery(config, style, call, threads, member));
+        pops.ifPresent(delivery -> member.closeBeforeConnections(delivery::close));
         trace.ifPresent(writer -> member.closeBeforeConnections(writer::close));
         member.start(
                 new OperatorRequests(
@@ -107,6 +113,7 @@ public final class PushConsumer implements AutoCloseable {
                         Optional.of(
                                 new DirectConsumption(
                                         call, config.isOrderly(), threads, connections.clock()))));
+        pops.ifPresent(PopDelivery::start);
     }
 
     /** Creates a builder with default settings. */
@@ -124,7 +131,7 @@ public final class PushConsumer implements AutoCloseable {
         return member.connections().clientId();
     }
 
-    /** The current queues with their next offset to consume. */
+    /** The current queues with their next offset to consume. Popped topics have none. */
     public Map<MessageQueue, Long> progress() {
         return member.queues().progress();
     }
@@ -137,6 +144,7 @@ public final class PushConsumer implements AutoCloseable {
      */
     @Override
     public void close() {
+        pops.ifPresent(PopDelivery::stop);
         member.close(config.closeTimeout());
         localOffsets.ifPresent(LocalOffsets::close);
     }
@@ -237,6 +245,7 @@ public final class PushConsumer implements AutoCloseable {
         private BatchListener listener; // null: none yet
         private final List<ConsumeInterceptor> interceptors = new ArrayList<>();
         private boolean isOrderly;
+        private Optional<Duration> invisibleTime = Optional.empty(); // empty: it pulls
         private int batchSize = 1;
         private MessageModel model = MessageModel.CLUSTERING;
         private Optional<Path> offsetDirectory = Optional.empty();
@@ -320,6 +329,24 @@ public final class PushConsumer implements AutoCloseable {
         /** Called for up to this many messages at a time, for each queue in order. */
         public Builder orderly(int maxMessages, BatchListener consumer) {
             return listener(maxMessages, consumer, true);
+        }
+
+        /**
+         * Pops instead of pulling: members own no queues, so any number of them get work, and one that
+         * hangs holds up only the messages in its hands. Those of a member that dies come again after
+         * 30 seconds. All members of a group must do the same.
+         */
+        public Builder pop() {
+            return pop(PopStyle.DEFAULT_INVISIBLE_TIME);
+        }
+
+        /**
+         * As {@link #pop()}, with another time after which the messages of a dead member come again; 100
+         * ms to 12 hours. The listener may take longer: the consumer extends the time meanwhile.
+         */
+        public Builder pop(Duration time) {
+            invisibleTime = Optional.of(time);
+            return this;
         }
 
         /** Whether members share the queues (default), or each consume all. */
@@ -522,7 +549,8 @@ public final class PushConsumer implements AutoCloseable {
                     pullsGrow,
                     new FlowLimits(pullThresholdMessages, pullThresholdBytes, pullThresholdSpan),
                     new RetrySettings(maxRetries, retryLevel, suspendTime, consumeTimeout),
-                    closeTimeout);
+                    closeTimeout,
+                    invisibleTime.map(time -> new PopStyle(time, isOrderly, consumeFrom)));
         }
 
         private Optional<LocalOffsets> localOffsets() {

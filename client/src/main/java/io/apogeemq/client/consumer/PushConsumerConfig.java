@@ -17,6 +17,7 @@ import java.util.Optional;
  *     1970
  * @param pullsGrow whether a fast listener gets larger pulls
  * @param closeTimeout maximum wait for listeners on close
+ * @param pops empty if the topics are pulled
  */
 record PushConsumerConfig(
         String group,
@@ -32,20 +33,15 @@ record PushConsumerConfig(
         boolean pullsGrow,
         FlowLimits limits,
         RetrySettings retries,
-        Duration closeTimeout) {
+        Duration closeTimeout,
+        Optional<PopStyle> pops) {
 
     private static final int MAX_THREADS = 1000;
     private static final int MAX_BATCH = 1024;
 
     PushConsumerConfig {
         requireGroup(group);
-        if (subscriptions.isEmpty()) {
-            throw new ClientConfigException(
-                    "consumer of group '"
-                            + group
-                            + "' subscribes to no topic; call subscribe(\"topic\")");
-        }
-        subscriptions.keySet().forEach(PushConsumerConfig::requireTopic);
+        requireSubscriptions(group, subscriptions);
         subscriptions = Map.copyOf(subscriptions);
         require("threads", threads, 1, MAX_THREADS);
         require("batch size", batchSize, 1, MAX_BATCH);
@@ -56,6 +52,12 @@ record PushConsumerConfig(
                             + group
                             + "' has no dead-letter topic for messages that failed maxRetries times;"
                             + " leave maxRetries unset, and return DEAD_LETTER to skip a message");
+        }
+        if (model == MessageModel.BROADCASTING && pops.isPresent()) {
+            throw new ClientConfigException(
+                    "broadcasting consumer of group '"
+                            + group
+                            + "' can't pop, which gives each message to one member; leave out pop()");
         }
         require("closeTimeout in ms", closeTimeout.toMillis(), 0, Integer.MAX_VALUE);
     }
@@ -70,6 +72,16 @@ record PushConsumerConfig(
             throw new ClientConfigException(
                     "consumer group '" + group + "' is reserved; give the group a name of its own");
         }
+    }
+
+    static void requireSubscriptions(String group, Map<String, FilterExpression> subscriptions) {
+        if (subscriptions.isEmpty()) {
+            throw new ClientConfigException(
+                    "consumer of group '"
+                            + group
+                            + "' subscribes to no topic; call subscribe(\"topic\")");
+        }
+        subscriptions.keySet().forEach(PushConsumerConfig::requireTopic);
     }
 
     static void requireTopic(String topic) {

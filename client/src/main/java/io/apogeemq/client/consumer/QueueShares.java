@@ -28,7 +28,7 @@ final class QueueShares implements Assignee {
 
     @Override
     public Set<String> topics() {
-        return subscriptions.topics();
+        return subscriptions.pulled();
     }
 
     @Override

@@ -16,6 +16,14 @@ record RetrySettings(
     static final int NO_LIMIT = -1;
     static final int GROWING = 0;
 
+    /** The delay level of the first redelivery, if it grows. */
+    static final int FIRST_LEVEL = 3;
+
+    /** The brokers' default {@code messageDelayLevel}. */
+    private static final int[] LEVEL_SECONDS = {
+        1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1200, 1800, 3600, 7200
+    };
+
     private static final long MIN_SUSPEND_MILLIS = 10;
     private static final long MAX_SUSPEND_MILLIS = 30_000;
 
@@ -32,5 +40,16 @@ record RetrySettings(
     /** The delay level for a failed message: the listener's choice, else the consumer's. */
     int levelFor(ConsumeResult result) {
         return result.delayLevel() != GROWING ? result.delayLevel() : delayLevel;
+    }
+
+    /** Whether a message that has failed after so many earlier deliveries is a dead letter. */
+    boolean isLast(ConsumeResult result, int earlier) {
+        return result == ConsumeResult.DEAD_LETTER || (maxRetries != NO_LIMIT && earlier >= maxRetries);
+    }
+
+    /** How long a popped message stays invisible that has failed after so many earlier deliveries. */
+    Duration popDelay(ConsumeResult result, int earlier) {
+        long level = levelFor(result) > 0 ? levelFor(result) : (long) FIRST_LEVEL + Math.max(0, earlier);
+        return Duration.ofSeconds(LEVEL_SECONDS[(int) Math.min(level, LEVEL_SECONDS.length) - 1]);
     }
 }

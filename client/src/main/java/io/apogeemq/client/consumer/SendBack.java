@@ -39,9 +39,6 @@ import org.slf4j.LoggerFactory;
  * <p>Threads: safe for any thread. Futures complete on io threads.
  */
 final class SendBack {
-    /** The delay level of the first redelivery, if it grows. */
-    private static final int FIRST_LEVEL = 3;
-
     private static final int DEAD_LETTER = ConsumeResult.DEAD_LETTER.delayLevel();
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
     private static final Logger log = LoggerFactory.getLogger(SendBack.class);
@@ -188,7 +185,7 @@ final class SendBack {
         }
         if (!isDead) {
             int level =
-                    delayLevel == RetrySettings.GROWING ? FIRST_LEVEL + retries - 1 : delayLevel;
+                    delayLevel == RetrySettings.GROWING ? RetrySettings.FIRST_LEVEL + retries - 1 : delayLevel;
             properties.put(PropertyKeys.DELAY, Integer.toString(level));
         }
         return Message.builder(GroupName.retryTopic(group))

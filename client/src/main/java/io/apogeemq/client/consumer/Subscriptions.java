@@ -3,6 +3,7 @@ package io.apogeemq.client.consumer;
 import io.apogeemq.common.message.TagExpression;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -20,12 +21,22 @@ import java.util.concurrent.ConcurrentMap;
  */
 final class Subscriptions {
     private final Map<String, FilterExpression> expressions;
+    private final Set<String> popped;
     private final ConcurrentMap<String, FilterExpression> assigned = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, Long> versions = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, Long> confirmedVersions = new ConcurrentHashMap<>();
 
-    /** All with the same first version, milliseconds since 1970. */
+    /** All are pulled. */
     Subscriptions(Map<String, FilterExpression> expressions, long version) {
+        this(expressions, Set.of(), version);
+    }
+
+    /**
+     * @param popped the topics that are not pulled
+     * @param version the first of all topics, milliseconds since 1970
+     */
+    Subscriptions(Map<String, FilterExpression> expressions, Set<String> popped, long version) {
+        this.popped = Set.copyOf(popped);
         this.expressions = Map.copyOf(expressions);
         for (String topic : expressions.keySet()) {
             versions.put(topic, version);
@@ -35,6 +46,17 @@ final class Subscriptions {
 
     Set<String> topics() {
         return expressions.keySet();
+    }
+
+    Set<String> popped() {
+        return popped;
+    }
+
+    /** The topics whose queues the members share out. */
+    Set<String> pulled() {
+        Set<String> pulled = new HashSet<>(topics());
+        pulled.removeAll(popped);
+        return pulled;
     }
 
     /** Sets the filter of a topic whose queues the application assigns; not part of heartbeats. */

@@ -1,0 +1,152 @@
+package io.apogeemq.client.consumer;
+
+import io.apogeemq.client.connection.QueueCalls;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.pop.AckMessageRequestHeader;
+import io.apogeemq.remoting.protocol.pop.ChangeInvisibleTimeRequestHeader;
+import io.apogeemq.remoting.protocol.pop.ChangeInvisibleTimeResponseHeader;
+import io.apogeemq.remoting.protocol.pop.PoppedMessage;
+import io.apogeemq.remoting.protocol.pop.Receipt;
+import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * A popped message, and the requests that extend or end its invisible time.
+ *
+ * <p>Each extension replaces the receipt, so a request waits for the extensions before it.
+ *
+ * <p>Threads: safe for any thread. Futures complete on io threads.
+ */
+final class Lease {
+    /** What the leases of one consumer have in common. */
+    record Holder(String group, QueueCalls calls, Clock clock) {}
+
+    private final Holder holder;
+    private final MessageQueue queue;
+    private final MessageExt message;
+
+    /** Never fails. Guarded by this. */
+    private CompletableFuture<Receipt> receipt;
+
+    private volatile long endNanos;
+
+    /**
+     * @param endNanos counted from before the pop was sent, so not later than at the broker
+     */
+    Lease(Holder holder, String topic, PoppedMessage popped, long endNanos) {
+        Receipt first = popped.receipt();
+        this.holder = holder;
+        this.queue = new MessageQueue(topic, first.brokerName(), first.queueId());
+        this.message = popped.message();
+        this.receipt = CompletableFuture.completedFuture(first);
+        this.endNanos = endNanos;
+    }
+
+    MessageQueue queue() {
+        return queue;
+    }
+
+    /** As stored: the body may be compressed. */
+    MessageExt message() {
+        return message;
+    }
+
+    /** How long the message stays invisible at least; negative if another member may have it. */
+    long nanosLeft() {
+        return endNanos - holder.clock().nanoTime();
+    }
+
+    /** Fails if our broker has given the message out again. */
+    CompletableFuture<Void> ack() {
+        return end(
+                "acknowledgement of a message",
+                RequestCode.ACK_MESSAGE,
+                current -> AckMessageRequestHeader.of(holder.group(), queue.topic(), current, true));
+    }
+
+    /** Returns a message that the application has not seen; our broker counts no attempt. */
+    CompletableFuture<Void> giveBack() {
+        return end(
+                "return of a message",
+                RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
+                current ->
+                        ChangeInvisibleTimeRequestHeader.givingBack(
+                                holder.group(), queue.topic(), current));
+    }
+
+    /** Has the message copied to the group's dead letters, and then acknowledges it. */
+    CompletableFuture<Void> makeDeadLetter() {
+        var header =
+                new ConsumerSendMsgBackRequestHeader(
+                        message.physicalOffset(),
+                        holder.group(),
+                        ConsumeResult.DEAD_LETTER.delayLevel(),
+                        message.msgId(),
+                        queue.topic(),
+                        false,
+                        RetrySettings.NO_LIMIT);
+        return ask("return of a failed message", RequestCode.CONSUMER_SEND_MSG_BACK, header)
+                .thenCompose(copied -> ack());
+    }
+
+    /** The message stays invisible for this time from now, and then comes again. */
+    CompletableFuture<Void> extend(Duration time) {
+        CompletableFuture<Receipt> next = new CompletableFuture<>();
+        CompletableFuture<Receipt> before;
+        synchronized (this) {
+            before = receipt;
+            receipt = next;
+        }
+        return before.thenCompose(current -> change(current, time))
+                .whenComplete(
+                        (changed, failure) -> next.complete(failure == null ? changed : before.join()))
+                .thenAccept(changed -> {});
+    }
+
+    private CompletableFuture<Receipt> change(Receipt current, Duration time) {
+        long wantedEnd = holder.clock().nanoTime() + time.toNanos();
+        var header =
+                ChangeInvisibleTimeRequestHeader.of(
+                        holder.group(), queue.topic(), current, time.toMillis());
+        return holder.calls()
+                .ask(
+                        queue,
+                        "change of a message's invisible time",
+                        RemotingCommand.request(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, header),
+                        answer -> {
+                            var changed =
+                                    ChangeInvisibleTimeResponseHeader.read(
+                                            answer.orRefused().fields());
+                            endNanos = wantedEnd;
+                            return current.after(changed);
+                        });
+    }
+
+    private CompletableFuture<Void> end(
+            String what, int code, Function<Receipt, CommandHeader> header) {
+        return newestReceipt().thenCompose(current -> ask(what, code, header.apply(current)));
+    }
+
+    private synchronized CompletableFuture<Receipt> newestReceipt() {
+        return receipt;
+    }
+
+    private CompletableFuture<Void> ask(String what, int code, CommandHeader header) {
+        return holder.calls()
+                .ask(
+                        queue,
+                        what,
+                        RemotingCommand.request(code, header),
+                        answer -> {
+                            answer.orRefused();
+                            return null;
+                        });
+    }
+}

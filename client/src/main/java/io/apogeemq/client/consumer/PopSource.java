@@ -1,0 +1,265 @@
+package io.apogeemq.client.consumer;
+
+import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.client.error.NoRouteException;
+import io.apogeemq.common.error.ErrorCategory;
+import io.apogeemq.common.group.ConsumeFrom;
+import io.apogeemq.common.message.TagExpression;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.pop.NotificationRequestHeader;
+import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
+import io.apogeemq.remoting.protocol.pop.PoppedMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One topic at one master, which says when a pop may find messages.
+ *
+ * <p>Pops never wait. A waiting pop at each broker would lease messages that nobody has room for, and
+ * hide them from the other members. What waits is a notification, which takes nothing.
+ *
+ * <pre>
+ * ready --pop--> messages --> ready
+ *                none     --> notification --answer--> ready
+ *                failure  --> a second later: notification
+ * </pre>
+ *
+ * <p>Threads: safe for any thread. Futures complete on io threads.
+ */
+final class PopSource {
+    private static final Logger log = LoggerFactory.getLogger(PopSource.class);
+
+    /** Members compete for messages, so a few empty pops in a row are usual. */
+    private static final int EMPTY_POPS_WITHOUT_DELAY = 4;
+
+    /** What the sources of one consumer have in common. */
+    record Shared(
+            Lease.Holder holder,
+            PopStyle style,
+            ClientConnections connections,
+            ConsumerTimings timings,
+            Consumer<PopSource> onReady) {}
+
+    /**
+     * Where a source is. A new master is a new source.
+     *
+     * @param address empty while there is no master; then the source keeps asking for the route
+     */
+    record Place(String topic, String brokerName, String address) {}
+
+    private final Shared shared;
+    private final Place place;
+    private final FilterExpression filter;
+    private final AtomicBoolean isWatched = new AtomicBoolean();
+    private final AtomicBoolean isFailing = new AtomicBoolean();
+    private final AtomicInteger emptyPops = new AtomicInteger();
+
+    /** Of an orderly pop without an answer. Repeating it unblocks the queues that it took. */
+    private final AtomicReference<String> lostAttempt = new AtomicReference<>("");
+
+    private volatile boolean isRetired;
+
+    PopSource(Shared shared, Place place, FilterExpression filter) {
+        this.shared = shared;
+        this.place = place;
+        this.filter = filter;
+    }
+
+    String topic() {
+        return place.topic();
+    }
+
+    /** Ends the notifications. */
+    void retire() {
+        isRetired = true;
+    }
+
+    /** Has the source asked soon. */
+    void wake() {
+        if (!isRetired) {
+            shared.onReady().accept(this);
+        }
+    }
+
+    /**
+     * Takes the messages that are there. The result is empty if the broker is unavailable, and fails
+     * only with a {@link BrokerRefusedException} that waiting won't cure.
+     */
+    CompletableFuture<List<Lease>> pop(int maxMessages) {
+        String attempt = nextAttempt();
+        long endNanos =
+                shared.connections().clock().nanoTime() + shared.style().invisibleTime().toNanos();
+        return call(popRequest(maxMessages, attempt), shared.connections().requestTimeout())
+                .thenApply(response -> leases(response, endNanos))
+                .exceptionally(failure -> onPopFailed(failure, attempt));
+    }
+
+    private String nextAttempt() {
+        if (!shared.style().isOrderly()) {
+            return "";
+        }
+        String lost = lostAttempt.getAndSet("");
+        return lost.isEmpty() ? UUID.randomUUID().toString() : lost;
+    }
+
+    private RemotingCommand popRequest(int maxMessages, String attempt) {
+        PopStyle style = shared.style();
+        return RemotingCommand.request(
+                RequestCode.POP_MESSAGE,
+                new PopMessageRequestHeader(
+                        shared.holder().group(),
+                        place.topic(),
+                        PopMessageRequestHeader.ANY_QUEUE,
+                        maxMessages,
+                        style.invisibleTime().toMillis(),
+                        0,
+                        0, // no time of birth: Apache's broker would compare it with its own clock
+                        style.consumeFrom() == ConsumeFrom.CONSUME_FROM_FIRST_OFFSET
+                                ? PopMessageRequestHeader.FROM_FIRST
+                                : PopMessageRequestHeader.FROM_LAST,
+                        filter.type(),
+                        filter.toString(),
+                        style.isOrderly(),
+                        attempt,
+                        false));
+    }
+
+    private List<Lease> leases(RemotingCommand response, long endNanos) {
+        List<PoppedMessage> popped = read(response);
+        if (isFailing.compareAndSet(true, false)) {
+            log.info("pop succeeded again group={} source={}", shared.holder().group(), place);
+        }
+        if (!popped.isEmpty()) {
+            emptyPops.set(0);
+            wake();
+        } else if (emptyPops.incrementAndGet() <= EMPTY_POPS_WITHOUT_DELAY) {
+            watch();
+        } else { // the broker announces messages that it does not give
+            later(shared.timings().busyRetryDelay(), this::watch);
+        }
+        return wanted(popped, endNanos);
+    }
+
+    private List<PoppedMessage> read(RemotingCommand response) {
+        try {
+            return switch (response.code()) {
+                case ResponseCode.SUCCESS -> PoppedMessage.allOf(response, place.brokerName());
+                case ResponseCode.POLLING_TIMEOUT,
+                        ResponseCode.POLLING_FULL,
+                        ResponseCode.SYSTEM_BUSY ->
+                        List.of();
+                default ->
+                        throw new BrokerRefusedException(
+                                "pop of topic '" + place.topic() + "'",
+                                place.address(),
+                                response.code(),
+                                response.remark());
+            };
+        } finally {
+            response.release();
+        }
+    }
+
+    /** A broker may compare only the hashes of tags, which can collide. */
+    private List<Lease> wanted(List<PoppedMessage> popped, long endNanos) {
+        TagExpression tags = filter.tagExpression();
+        List<Lease> wanted = new ArrayList<>(popped.size());
+        for (PoppedMessage one : popped) {
+            Lease lease = new Lease(shared.holder(), place.topic(), one, endNanos);
+            if (tags.matchesAll() || one.message().tags().filter(tags::matchesTag).isPresent()) {
+                wanted.add(lease);
+            } else {
+                lease.ack(); // if that fails, it comes again and is dropped again
+            }
+        }
+        return wanted;
+    }
+
+    private List<Lease> onPopFailed(Throwable failure, String attempt) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        lostAttempt.compareAndSet("", attempt);
+        onFailure(cause, cause instanceof BrokerRefusedException ? this::wake : this::watch);
+        if (cause instanceof BrokerRefusedException refusal
+                && refusal.category() == ErrorCategory.CALLER
+                && refusal.code() != ResponseCode.TOPIC_NOT_EXIST) {
+            throw refusal;
+        }
+        return List.of();
+    }
+
+    /** After any answer a pop follows, which also finds the reason of a refusal. */
+    private void watch() {
+        if (isRetired || !isWatched.compareAndSet(false, true)) {
+            return;
+        }
+        var header =
+                new NotificationRequestHeader(
+                        shared.holder().group(),
+                        place.topic(),
+                        PopMessageRequestHeader.ANY_QUEUE,
+                        shared.timings().pullSuspend().toMillis(),
+                        shared.connections().clock().millis(),
+                        shared.style().isOrderly(),
+                        lostAttempt.get(),
+                        filter.type(),
+                        filter.toString());
+        call(RemotingCommand.request(RequestCode.NOTIFICATION, header), shared.timings().pullTimeout())
+                .whenComplete(
+                        (response, failure) -> {
+                            isWatched.set(false);
+                            if (failure == null) {
+                                response.release();
+                                wake();
+                            } else {
+                                onFailure(failure, this::watch); // a pop would hold up the others
+                            }
+                        });
+    }
+
+    private void onFailure(Throwable failure, Runnable next) {
+        if (isRetired || shared.connections().isClosed()) {
+            return;
+        }
+        Duration delay = shared.timings().pullRetryDelay();
+        if (isFailing.compareAndSet(false, true)) {
+            log.warn(
+                    "pop failed, retrying every {} ms group={} source={} reason={}",
+                    delay.toMillis(),
+                    shared.holder().group(),
+                    place,
+                    failure.toString());
+        }
+        shared.connections().routes().refresh(place.topic()); // there may be a new master
+        later(delay, next);
+    }
+
+    private CompletableFuture<RemotingCommand> call(RemotingCommand request, Duration timeout) {
+        if (place.address().isEmpty()) {
+            return CompletableFuture.failedFuture(
+                    NoRouteException.noUsableBroker(
+                            place.topic(), "broker '" + place.brokerName() + "' has no master"));
+        }
+        try {
+            return shared.connections().call(place.address(), request, timeout);
+        } catch (RuntimeException e) { // such as an invalid address
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private void later(Duration delay, Runnable task) {
+        shared.connections().timer().after(delay, task);
+    }
+}
