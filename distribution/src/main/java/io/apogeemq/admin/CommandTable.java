@@ -34,6 +34,7 @@ import io.apogeemq.admin.group.GetConsumerConfig;
 import io.apogeemq.admin.group.ProducerConnections;
 import io.apogeemq.admin.group.ProducersOfBroker;
 import io.apogeemq.admin.group.ResetOffset;
+import io.apogeemq.admin.group.SetConsumeMode;
 import io.apogeemq.admin.group.SkipAccumulated;
 import io.apogeemq.admin.group.UpdateSubGroup;
 import io.apogeemq.admin.growth.BrokerDrain;
@@ -97,6 +98,7 @@ final class CommandTable {
                         TopicClusterList.command(),
                         UpdateSubGroup.command(),
                         DeleteSubGroup.command(),
+                        SetConsumeMode.command(),
                         ConsumerProgress.command(),
                         ExplainConsumer.command(),
                         ConsumerConnections.command(),

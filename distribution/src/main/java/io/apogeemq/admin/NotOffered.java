@@ -29,8 +29,8 @@ final class NotOffered {
                             "updateAclConfig deleteAclConfig deleteAccessConfig getAclConfig getAccessConfigSubCommand clusterAclConfigVersion updateGlobalWhiteAddr",
                             "this version has no ACL files; restrict access to the ports in the network"),
                     new Reason(
-                            "setConsumeMode exportPopRecord",
-                            "this version has no POP consumption; groups pull, and 'mqadmin topicExpand' gives more members a queue"),
+                            "exportPopRecord",
+                            "leases of popped messages are kept in the log, so there is nothing to move; 'mqadmin explainConsumer' shows what a group waits for"),
                     new Reason(
                             "updateStaticTopic remappingStaticTopic",
                             "there are no static topics; use 'mqadmin topicExpand' and 'mqadmin topicMove'"),

@@ -26,6 +26,7 @@ import io.apogeemq.remoting.protocol.group.GetProducerConnectionListRequestHeade
 import io.apogeemq.remoting.protocol.group.GetSubscriptionGroupConfigRequestHeader;
 import io.apogeemq.remoting.protocol.group.ProducerConnection;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
+import io.apogeemq.remoting.protocol.pop.RequestMode;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -92,6 +93,18 @@ public final class Groups {
                 RemotingCommand.request(
                         RequestCode.DELETE_SUBSCRIPTIONGROUP,
                         new DeleteSubscriptionGroupRequestHeader(group, withOffsets)));
+    }
+
+    /**
+     * Sets on one broker whether a group pulls or pops a topic. Apache's consumers follow it while they
+     * run, if they leave their rebalancing to the broker.
+     */
+    public void setConsumeMode(String brokerAddress, RequestMode mode) {
+        calls.ask(
+                "the consume mode of group '" + mode.consumerGroup() + "'",
+                brokerAddress,
+                RemotingCommand.request(
+                        RequestCode.SET_MESSAGE_REQUEST_MODE, CommandHeader.EMPTY, mode.toJson()));
     }
 
     /** The brokers of a group. */

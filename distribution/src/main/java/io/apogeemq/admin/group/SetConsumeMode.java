@@ -1,0 +1,79 @@
+package io.apogeemq.admin.group;
+
+import io.apogeemq.admin.Arguments;
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.Targets;
+import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.remoting.protocol.pop.RequestMode;
+import java.util.List;
+import org.apache.commons.cli.Options;
+
+/**
+ * Switches a group between pulling and popping a topic.
+ *
+ * <p>Threads: confined to the main thread.
+ */
+public final class SetConsumeMode {
+    private SetConsumeMode() {}
+
+    public static Command command() {
+        return new Command(
+                Subject.GROUPS,
+                "setConsumeMode",
+                "switch a group between pull and POP",
+                new Options()
+                        .addOptionGroup(OptionTexts.brokerOrCluster())
+                        .addOption(OptionTexts.required("t", "topicName", "name of the topic"))
+                        .addOption(OptionTexts.required("g", "groupName", "name of the group"))
+                        .addOption(OptionTexts.required("m", "mode", "PULL or POP"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "q",
+                                        "popShareQueueNum",
+                                        "a member also pops the queues of so many others (default: 0, all queues)")),
+                List.of("-c DefaultCluster -t orders -g billing -m POP"),
+                SetConsumeMode::run);
+    }
+
+    private static void run(Invocation call) {
+        Arguments arguments = call.arguments();
+        RequestMode wanted =
+                new RequestMode(
+                        arguments.require("topicName"),
+                        arguments.require("groupName"),
+                        mode(arguments.require("mode")),
+                        arguments.intOr("popShareQueueNum", 0, Integer.MIN_VALUE, Integer.MAX_VALUE));
+        Targets targets = Targets.of(call);
+        targets.each(
+                address -> {
+                    call.admin().groups().setConsumeMode(address, wanted);
+                    call.line("set consume mode to " + address + " success.");
+                });
+        targets.finish(
+                call,
+                json ->
+                        json.member("topic", wanted.topic())
+                                .member("groupName", wanted.consumerGroup())
+                                .member("mode", wanted.mode().name())
+                                .member("popShareQueueNum", wanted.popShareQueueNum()));
+        call.line(
+                "topic[%s] group[%s] consume mode[%s] popShareQueueNum[%s]"
+                        .formatted(
+                                wanted.topic(),
+                                wanted.consumerGroup(),
+                                wanted.mode(),
+                                wanted.popShareQueueNum()));
+    }
+
+    private static RequestMode.Mode mode(String text) {
+        for (RequestMode.Mode mode : RequestMode.Mode.values()) {
+            if (mode.name().equalsIgnoreCase(text)) {
+                return mode;
+            }
+        }
+        throw new UsageProblem("--mode '" + text + "' is not known; use PULL or POP");
+    }
+}
