@@ -27,6 +27,8 @@
         <access.matrix>false</access.matrix>
         <!-- Whether MessagingOnApacheIT runs. -->
         <console.apache>false</console.apache>
+        <!-- Whether NodeSdkIT and Apache's slow POP retries run, and SdkFailoverIT limits the pause. -->
+        <sdk.nightly>false</sdk.nightly>
         <!-- Whether GrowthIT runs. -->
         <growth.live>false</growth.live>
         <!-- Whether the tests of deploy/ run. They need Helm, Docker Compose and systemd-analyze. -->
@@ -425,6 +427,7 @@
                                 <metrics.apache>${metrics.apache}</metrics.apache>
                                 <access.matrix>${access.matrix}</access.matrix>
                                 <console.apache>${console.apache}</console.apache>
+                                <sdk.nightly>${sdk.nightly}</sdk.nightly>
                                 <growth.live>${growth.live}</growth.live>
                                 <deployment.tools>${deployment.tools}</deployment.tools>
                                 <dedup.kills>${dedup.kills}</dedup.kills>
@@ -457,6 +460,7 @@
                 <metrics.apache>true</metrics.apache>
                 <access.matrix>true</access.matrix>
                 <console.apache>true</console.apache>
+                <sdk.nightly>true</sdk.nightly>
                 <growth.live>true</growth.live>
                 <deployment.tools>true</deployment.tools>
                 <dedup.kills>20</dedup.kills>

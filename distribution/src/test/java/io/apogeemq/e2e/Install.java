@@ -95,7 +95,8 @@ public final class Install {
         return Path.of(property("apogeemq.archive"));
     }
 
-    static String property(String name) {
+    /** A system property that the build sets. */
+    public static String property(String name) {
         String value = System.getProperty(name);
         if (value == null) {
             throw new IllegalStateException(

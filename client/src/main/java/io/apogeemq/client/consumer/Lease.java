@@ -68,7 +68,8 @@ final class Lease {
         return end(
                 "acknowledgement of a message",
                 RequestCode.ACK_MESSAGE,
-                current -> AckMessageRequestHeader.of(holder.group(), queue.topic(), current, true));
+                current ->
+                        AckMessageRequestHeader.of(holder.group(), queue.topic(), current, true));
     }
 
     /** Returns a message that the application has not seen; our broker counts no attempt. */
@@ -106,7 +107,8 @@ final class Lease {
         }
         return before.thenCompose(current -> change(current, time))
                 .whenComplete(
-                        (changed, failure) -> next.complete(failure == null ? changed : before.join()))
+                        (changed, failure) ->
+                                next.complete(failure == null ? changed : before.join()))
                 .thenAccept(changed -> {});
     }
 

@@ -69,7 +69,9 @@ final class PopDelivery {
         this.failures = new LogThrottle(LOG_INTERVAL, connections.clock());
         this.sources = new PopSources(member, style);
         long shorter =
-                Math.min(style.invisibleTime().toNanos(), config.retries().consumeTimeout().toNanos());
+                Math.min(
+                        style.invisibleTime().toNanos(),
+                        config.retries().consumeTimeout().toNanos());
         Duration period = Duration.ofNanos(shorter / CHECKS);
         this.renewals = connections.timer().every(period, period, () -> runs.forEach(Run::check));
         this.popper = new Thread(this::popAll, "pop-" + config.group());
@@ -154,7 +156,8 @@ final class PopDelivery {
         if (leases.isEmpty()) {
             return;
         }
-        rates.apply(source.topic()).pulled(leases.size(), connections.clock().millis() - beganMillis);
+        rates.apply(source.topic())
+                .pulled(leases.size(), connections.clock().millis() - beganMillis);
         for (List<Lease> part : split(leases)) {
             Run run = new Run(source, part);
             runs.add(run);
@@ -175,7 +178,8 @@ final class PopDelivery {
         List<List<Lease>> calls = new ArrayList<>();
         for (List<Lease> ofQueue : byQueue.values()) {
             for (int from = 0; from < ofQueue.size(); from += config.batchSize()) {
-                calls.add(ofQueue.subList(from, Math.min(ofQueue.size(), from + config.batchSize())));
+                calls.add(
+                        ofQueue.subList(from, Math.min(ofQueue.size(), from + config.batchSize())));
             }
         }
         return calls;
@@ -207,7 +211,8 @@ final class PopDelivery {
         Duration delay = config.retries().popDelay(result, earlier);
         track(
                 config.retries().isLast(result, earlier)
-                        ? lease.makeDeadLetter().exceptionallyCompose(failure -> lease.extend(delay))
+                        ? lease.makeDeadLetter()
+                                .exceptionallyCompose(failure -> lease.extend(delay))
                         : lease.extend(delay));
     }
 

@@ -216,7 +216,9 @@ final class PopSource {
                         lostAttempt.get(),
                         filter.type(),
                         filter.toString());
-        call(RemotingCommand.request(RequestCode.NOTIFICATION, header), shared.timings().pullTimeout())
+        call(
+                        RemotingCommand.request(RequestCode.NOTIFICATION, header),
+                        shared.timings().pullTimeout())
                 .whenComplete(
                         (response, failure) -> {
                             isWatched.set(false);

@@ -39,7 +39,9 @@ final class PopSources implements AutoCloseable {
         this.connections = member.connections();
         var holder =
                 new Lease.Holder(
-                        member.settings().group(), new QueueCalls(connections), connections.clock());
+                        member.settings().group(),
+                        new QueueCalls(connections),
+                        connections.clock());
         this.shared = new PopSource.Shared(holder, style, connections, timings, this::onReady);
         this.routeChanges = connections.routes().onChange(route -> follow(route.topic()));
         subscriptions.popped().forEach(this::follow);
@@ -121,7 +123,9 @@ final class PopSources implements AutoCloseable {
         Set<PopSource.Place> places = new HashSet<>();
         for (MessageQueue queue : route.subscribeQueues()) {
             String broker = queue.brokerName();
-            places.add(new PopSource.Place(route.topic(), broker, route.masterAddress(broker).orElse("")));
+            places.add(
+                    new PopSource.Place(
+                            route.topic(), broker, route.masterAddress(broker).orElse("")));
         }
         return places;
     }

@@ -91,7 +91,12 @@ public final class PushConsumer implements AutoCloseable {
         this.member =
                 new GroupMember(
                         settings,
-                        new Subscriptions(withRetryTopic(config), config.pops().isPresent() ? config.subscriptions().keySet() : Set.of(), connections.clock().millis()),
+                        new Subscriptions(
+                                withRetryTopic(config),
+                                config.pops().isPresent()
+                                        ? config.subscriptions().keySet()
+                                        : Set.of(),
+                                connections.clock().millis()),
                         localOffsets.isPresent()
                                 ? localOffsets.get()
                                 : new RemoteOffsets(new QueueCalls(connections), config.group()),
@@ -103,7 +108,8 @@ public final class PushConsumer implements AutoCloseable {
                                 connections),
                         connections,
                         ownsConnections);
-        this.pops = config.pops().map(style -> new PopDelivery(config, style, call, threads, member));
+        this.pops =
+                config.pops().map(style -> new PopDelivery(config, style, call, threads, member));
         pops.ifPresent(delivery -> member.closeBeforeConnections(delivery::close));
         trace.ifPresent(writer -> member.closeBeforeConnections(writer::close));
         member.start(

@@ -44,12 +44,14 @@ record RetrySettings(
 
     /** Whether a message that has failed after so many earlier deliveries is a dead letter. */
     boolean isLast(ConsumeResult result, int earlier) {
-        return result == ConsumeResult.DEAD_LETTER || (maxRetries != NO_LIMIT && earlier >= maxRetries);
+        return result == ConsumeResult.DEAD_LETTER
+                || (maxRetries != NO_LIMIT && earlier >= maxRetries);
     }
 
     /** How long a popped message stays invisible that has failed after so many earlier deliveries. */
     Duration popDelay(ConsumeResult result, int earlier) {
-        long level = levelFor(result) > 0 ? levelFor(result) : (long) FIRST_LEVEL + Math.max(0, earlier);
+        long level =
+                levelFor(result) > 0 ? levelFor(result) : (long) FIRST_LEVEL + Math.max(0, earlier);
         return Duration.ofSeconds(LEVEL_SECONDS[(int) Math.min(level, LEVEL_SECONDS.length) - 1]);
     }
 }

@@ -185,7 +185,9 @@ final class SendBack {
         }
         if (!isDead) {
             int level =
-                    delayLevel == RetrySettings.GROWING ? RetrySettings.FIRST_LEVEL + retries - 1 : delayLevel;
+                    delayLevel == RetrySettings.GROWING
+                            ? RetrySettings.FIRST_LEVEL + retries - 1
+                            : delayLevel;
             properties.put(PropertyKeys.DELAY, Integer.toString(level));
         }
         return Message.builder(GroupName.retryTopic(group))

@@ -54,7 +54,10 @@ public final class SimpleConsumer implements AutoCloseable {
     private final PopSources sources;
 
     private SimpleConsumer(
-            Builder from, PopStyle style, ReceivedMessages received, ClientConnections connections) {
+            Builder from,
+            PopStyle style,
+            ReceivedMessages received,
+            ClientConnections connections) {
         this.received = received;
         this.member =
                 GroupMember.thatOnlyPops(
@@ -161,7 +164,8 @@ public final class SimpleConsumer implements AutoCloseable {
     }
 
     /** The pop has a timeout of its own. */
-    private static List<Lease> await(CompletableFuture<List<Lease>> pop) throws InterruptedException {
+    private static List<Lease> await(CompletableFuture<List<Lease>> pop)
+            throws InterruptedException {
         try {
             return pop.get();
         } catch (ExecutionException e) {

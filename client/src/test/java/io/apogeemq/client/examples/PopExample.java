@@ -30,7 +30,8 @@ public final class PopExample {
                 .build();
     }
 
-    public static void scan(String nameServers, BooleanSupplier goesOn, Predicate<MessageExt> scanner)
+    public static void scan(
+            String nameServers, BooleanSupplier goesOn, Predicate<MessageExt> scanner)
             throws InterruptedException {
         try (SimpleConsumer consumer =
                 SimpleConsumer.builder()

@@ -45,7 +45,8 @@ public final class SetConsumeMode {
                         arguments.require("topicName"),
                         arguments.require("groupName"),
                         mode(arguments.require("mode")),
-                        arguments.intOr("popShareQueueNum", 0, Integer.MIN_VALUE, Integer.MAX_VALUE));
+                        arguments.intOr(
+                                "popShareQueueNum", 0, Integer.MIN_VALUE, Integer.MAX_VALUE));
         Targets targets = Targets.of(call);
         targets.each(
                 address -> {

@@ -10,6 +10,7 @@ import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
@@ -19,7 +20,7 @@ import java.util.function.Predicate;
  * Two brokers of one name, their controller and a NameServer, each a process on the loopback address.
  * Confined to the test's thread.
  */
-final class ElectedPair implements AutoCloseable {
+public final class ElectedPair implements AutoCloseable {
     private static final String NAME = "pair";
     private static final String JAVA_OPTIONS = "-XX:TieredStopAtLevel=1";
 
@@ -29,6 +30,11 @@ final class ElectedPair implements AutoCloseable {
     private final AdminClient admin;
 
     ElectedPair(Path folder) {
+        this(folder, Map.of(), Map.of());
+    }
+
+    /** With further settings for each broker. */
+    public ElectedPair(Path folder, Map<String, String> first, Map<String, String> second) {
         Install install = Install.shared();
         namesrv = ServerProcess.namesrv(install, folder.resolve("namesrv"), JAVA_OPTIONS);
         controller =
@@ -41,22 +47,27 @@ final class ElectedPair implements AutoCloseable {
                         "brokerIP2", Host.LOCAL.ip());
         for (String member : List.of("first", "second")) {
             Path home = folder.resolve(member).resolve(NAME);
-            brokers.add(
-                    ServerProcess.broker(install, home, namesrv.address(), settings, JAVA_OPTIONS));
+            Map<String, String> all = new HashMap<>(settings);
+            all.putAll(brokers.isEmpty() ? first : second);
+            brokers.add(ServerProcess.broker(install, home, namesrv.address(), all, JAVA_OPTIONS));
         }
         admin = AdminClient.connect(namesrv.address());
     }
 
-    String nameServers() {
+    public String nameServers() {
         return namesrv.address();
     }
 
-    AdminClient admin() {
+    public AdminClient admin() {
         return admin;
     }
 
+    public ServerProcess first() {
+        return brokers.get(0);
+    }
+
     /** Waits until both are in sync, and returns the master. */
-    ServerProcess awaitWhole() {
+    public ServerProcess awaitWhole() {
         String master =
                 await(it -> it.inSyncReplicas().size() == 2 && leadsTheOther(it.masterAddress()));
         return brokers.stream().filter(it -> it.address().equals(master)).findAny().orElseThrow();
@@ -82,13 +93,19 @@ final class ElectedPair implements AutoCloseable {
         } finally {
             slave.thaw();
         }
+        boolean isReplaced = awaitSuccessor(old);
+        old.start();
+        return isReplaced;
+    }
+
+    /** After the master's death: whether the slave takes over. */
+    public boolean awaitSuccessor(ServerProcess old) {
         List<String> noSuccessor = List.of("", old.address());
         String next =
                 await(
                         it ->
                                 !noSuccessor.contains(it.masterAddress())
                                         || it.inSyncReplicas().size() == 1);
-        old.start();
         return !noSuccessor.contains(next);
     }
 

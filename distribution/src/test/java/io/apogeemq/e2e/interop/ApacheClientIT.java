@@ -33,6 +33,7 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
@@ -159,6 +160,24 @@ class ApacheClientIT {
     void runningConsumersFollowAReset(String scenario) {
         assumeTrue(peer == Peer.ROCKETMQ_5 && servers instanceof OurServers);
         witness.play(scenario);
+    }
+
+    /** 4.9 clients can't pop. */
+    @Order(3)
+    @ParameterizedTest
+    @ValueSource(strings = {"pop-members", "pop-switch"})
+    void consumersPop(String scenario) {
+        assumeTrue(peer == Peer.ROCKETMQ_5);
+        witness.play(scenario);
+    }
+
+    /** The client waits ten seconds at least. */
+    @Order(3)
+    @Test
+    @EnabledIfSystemProperty(named = "sdk.nightly", matches = "true")
+    void poppedMessagesThatFailComeAgain() {
+        assumeTrue(peer == Peer.ROCKETMQ_5);
+        witness.play("pop-retry");
     }
 
     @Order(4)

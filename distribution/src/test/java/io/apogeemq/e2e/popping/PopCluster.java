@@ -30,7 +30,8 @@ final class PopCluster implements AutoCloseable {
     PopCluster(Path folder) {
         brokers = new BrokerGroup(folder);
         for (String name : List.of("a", "b")) {
-            addresses.add(brokers.start(name, "brokerName=" + name, "traceTopicEnable=true").address());
+            addresses.add(
+                    brokers.start(name, "brokerName=" + name, "traceTopicEnable=true").address());
         }
         admin = AdminClient.connect(brokers.nameServers());
         clients = new OurClients(brokers.nameServers());
@@ -53,10 +54,15 @@ final class PopCluster implements AutoCloseable {
     /** Creates a topic on the first so many masters. */
     String topic(String name, int masters, int queues) {
         for (String address : addresses.subList(0, masters)) {
-            brokers.admin("updateTopic", "-b", address, "-t", name, "-r", "" + queues, "-w", "" + queues);
+            brokers.admin(
+                    "updateTopic", "-b", address, "-t", name, "-r", "" + queues, "-w", "" + queues);
         }
         Deadline.await(
-                () -> admin.topics().findRoute(name).filter(it -> it.queueDatas().size() == masters).isPresent(),
+                () ->
+                        admin.topics()
+                                .findRoute(name)
+                                .filter(it -> it.queueDatas().size() == masters)
+                                .isPresent(),
                 () -> "no whole route of " + name);
         return name;
     }

@@ -80,12 +80,16 @@ class PoppingPushConsumerTest {
     }
 
     private static void awaitSize(Received messages, int size) {
-        Deadline.await(() -> messages.messages().size() >= size, () -> "only " + messages.timesByKey());
+        Deadline.await(
+                () -> messages.messages().size() >= size, () -> "only " + messages.timesByKey());
     }
 
     private List<MessageExt> deadLetters(String group, Set<String> keys) {
         Received dead = new Received();
-        start(cluster.push(GroupName.deadLetterTopic(group)).group(group + "-dead").listener(dead::take));
+        start(
+                cluster.push(GroupName.deadLetterTopic(group))
+                        .group(group + "-dead")
+                        .listener(dead::take));
         dead.awaitExactly(keys);
         return dead.messages();
     }
@@ -102,21 +106,30 @@ class PoppingPushConsumerTest {
                                 .listener(
                                         5,
                                         messages -> {
-                                            received.addAll(messages.size() <= 5 ? messages : List.of());
+                                            received.addAll(
+                                                    messages.size() <= 5 ? messages : List.of());
                                             return ConsumeResult.SUCCESS;
                                         }));
 
         received.awaitExactly(keys);
         cluster.awaitNoLag(topic);
-        assertEquals(ConsumeType.CONSUME_POP, cluster.admin().groups().members(topic).orElseThrow().consumeType());
-        assertTrue(cluster.admin().groups().runningInfo(topic, consumer.clientId()).statusTable().containsKey(topic));
+        assertEquals(
+                ConsumeType.CONSUME_POP,
+                cluster.admin().groups().members(topic).orElseThrow().consumeType());
+        assertTrue(
+                cluster.admin()
+                        .groups()
+                        .runningInfo(topic, consumer.clientId())
+                        .statusTable()
+                        .containsKey(topic));
     }
 
     @Test
     void moreMembersThanQueuesAllGetWork() {
         String topic = cluster.topic("crowd", 1, 1);
         List<Received> members = List.of(new Received(), new Received(), new Received());
-        members.forEach(it -> start(cluster.push(topic).pop(LONG).threads(1).listener(hanging(it))));
+        members.forEach(
+                it -> start(cluster.push(topic).pop(LONG).threads(1).listener(hanging(it))));
 
         cluster.send(topic, 0, 10);
 
@@ -149,7 +162,8 @@ class PoppingPushConsumerTest {
             awaitSize(begun, 1);
 
             try (SimpleConsumer other = cluster.simple(topic).build()) {
-                if (other.receive(1, invisible.multipliedBy(3)).isEmpty() && begun.messages().size() == 1) {
+                if (other.receive(1, invisible.multipliedBy(3)).isEmpty()
+                        && begun.messages().size() == 1) {
                     return;
                 }
             }
@@ -161,7 +175,12 @@ class PoppingPushConsumerTest {
         String topic = cluster.topic("late", 1, 1);
         cluster.send(topic, 0, 1);
 
-        start(cluster.push(topic).pop(LONG).consumeTimeout(Duration.ofMillis(50)).retryLevel(1).listener(hanging(received)));
+        start(
+                cluster.push(topic)
+                        .pop(LONG)
+                        .consumeTimeout(Duration.ofMillis(50))
+                        .retryLevel(1)
+                        .listener(hanging(received)));
 
         awaitSize(received, 2);
         assertEquals(1, received.messages().get(1).reconsumeTimes());
@@ -180,7 +199,9 @@ class PoppingPushConsumerTest {
                         .listener(
                                 message -> {
                                     received.add(message);
-                                    return switch (PopCluster.key(message) + "#" + message.reconsumeTimes()) {
+                                    return switch (PopCluster.key(message)
+                                            + "#"
+                                            + message.reconsumeTimes()) {
                                         case "k0#1" -> ConsumeResult.SUCCESS;
                                         case "k2#0" -> ConsumeResult.DEAD_LETTER;
                                         default -> ConsumeResult.RETRY_LATER;
@@ -209,12 +230,17 @@ class PoppingPushConsumerTest {
                     return received.take(message);
                 };
         for (int i = 0; i < 3; i++) {
-            start(cluster.push(topic).pop(LONG).suspendTime(Duration.ofMillis(10)).orderly(listener));
+            start(
+                    cluster.push(topic)
+                            .pop(LONG)
+                            .suspendTime(Duration.ofMillis(10))
+                            .orderly(listener));
         }
 
         received.awaitExactly(cluster.send(topic, 0, 200));
 
-        byQueue.values().forEach(it -> assertEquals(LongStream.range(0, it.size()).boxed().toList(), it));
+        byQueue.values()
+                .forEach(it -> assertEquals(LongStream.range(0, it.size()).boxed().toList(), it));
     }
 
     @Test
@@ -237,7 +263,9 @@ class PoppingPushConsumerTest {
 
         deadLetters(topic, Set.of("k1"));
         awaitSize(received, 4);
-        assertEquals(List.of("k0", "k1", "k1", "k2"), received.messages().stream().map(PopCluster::key).toList());
+        assertEquals(
+                List.of("k0", "k1", "k1", "k2"),
+                received.messages().stream().map(PopCluster::key).toList());
     }
 
     @Test
@@ -245,7 +273,12 @@ class PoppingPushConsumerTest {
         String topic = cluster.topic("closed", 1, 1);
         Set<String> keys = cluster.send(topic, 0, 5);
         Received begun = new Received();
-        PushConsumer first = start(cluster.push(topic).pop(LONG).closeTimeout(Duration.ZERO).orderly(hanging(begun)));
+        PushConsumer first =
+                start(
+                        cluster.push(topic)
+                                .pop(LONG)
+                                .closeTimeout(Duration.ZERO)
+                                .orderly(hanging(begun)));
         awaitSize(begun, 1);
 
         first.close();
@@ -316,28 +349,36 @@ class PoppingPushConsumerTest {
         mqadmin("updateSubGroup -c Cluster -g mode");
 
         CommandLineRun set = mqadmin("setConsumeMode -c Cluster -g mode -m POP -q 4 -t " + topic);
-        CommandLineRun unknownMode = mqadmin("setConsumeMode -c Cluster -g mode -m PUSH -t " + topic);
-        CommandLineRun unknownTopic = mqadmin("setConsumeMode -c Cluster -g mode -m POP -t missing");
+        CommandLineRun unknownMode =
+                mqadmin("setConsumeMode -c Cluster -g mode -m PUSH -t " + topic);
+        CommandLineRun unknownTopic =
+                mqadmin("setConsumeMode -c Cluster -g mode -m POP -t missing");
 
         List<String> lines = set.out().lines().toList();
         assertEquals(3, lines.size(), set::toString);
-        assertTrue(lines.get(0).matches("set consume mode to 127.0.0.1:\\d+ success\\."), set::toString);
+        assertTrue(
+                lines.get(0).matches("set consume mode to 127.0.0.1:\\d+ success\\."),
+                set::toString);
         assertEquals("topic[mode] group[mode] consume mode[POP] popShareQueueNum[4]", lines.get(2));
         assertTrue(unknownMode.err().contains("use PULL or POP"), unknownMode::toString);
         assertEquals(1, unknownTopic.exitCode(), unknownTopic::toString);
     }
 
     private static CommandLineRun mqadmin(String line) {
-        return CommandLineRun.in(Map.of("NAMESRV_ADDR", cluster.brokers().nameServers()), line.split(" "));
+        return CommandLineRun.in(
+                Map.of("NAMESRV_ADDR", cluster.brokers().nameServers()), line.split(" "));
     }
 
     @Test
     void refusesWhatCannotPop(@TempDir Path offsets) {
         for (PushConsumer.Builder builder :
                 List.of(
-                        cluster.push("bad").messageModel(MessageModel.BROADCASTING).offsetDirectory(offsets),
+                        cluster.push("bad")
+                                .messageModel(MessageModel.BROADCASTING)
+                                .offsetDirectory(offsets),
                         cluster.push("bad").consumeFrom(Instant.now()))) {
-            assertThrows(ClientConfigException.class, builder.pop().listener(received::take)::build);
+            assertThrows(
+                    ClientConfigException.class, builder.pop().listener(received::take)::build);
         }
     }
 }

@@ -53,7 +53,8 @@ class SimpleConsumerTest {
             throws InterruptedException {
         List<LeasedMessage> all = new ArrayList<>();
         while (all.size() < count) {
-            List<LeasedMessage> some = consumer.receive(Math.min(32, count - all.size()), Deadline.LONG);
+            List<LeasedMessage> some =
+                    consumer.receive(Math.min(32, count - all.size()), Deadline.LONG);
             assertTrue(!some.isEmpty(), "only " + all);
             all.addAll(some);
         }
@@ -69,7 +70,8 @@ class SimpleConsumerTest {
         var receive = new FutureTask<>(() -> consumer.receive(1, Duration.ofDays(1)));
         Thread thread = new Thread(receive);
         thread.start();
-        Deadline.await(() -> thread.getState() == Thread.State.TIMED_WAITING, () -> "it does not wait");
+        Deadline.await(
+                () -> thread.getState() == Thread.State.TIMED_WAITING, () -> "it does not wait");
         return receive;
     }
 
@@ -162,7 +164,10 @@ class SimpleConsumerTest {
         for (String tag : List.of("BB", "Aa", "other")) { // the first two have the same hash
             cluster.producer().send(Message.builder(topic).keys(tag).tags(tag).body(tag).build());
         }
-        try (SimpleConsumer byTag = cluster.simple(topic).subscribe(topic, FilterExpression.tags("Aa")).build();
+        try (SimpleConsumer byTag =
+                        cluster.simple(topic)
+                                .subscribe(topic, FilterExpression.tags("Aa"))
+                                .build();
                 SimpleConsumer bySql =
                         cluster.simple(topic)
                                 .group("by-sql")
@@ -178,7 +183,9 @@ class SimpleConsumerTest {
         String topic = cluster.topic("refused", 1, 1);
         cluster.brokers().admin("updateSubGroup", "-c", "Cluster", "-g", topic, "-s", "false");
         try (SimpleConsumer consumer = cluster.simple(topic).build()) {
-            var refusal = assertThrows(BrokerRefusedException.class, () -> consumer.receive(1, Deadline.LONG));
+            var refusal =
+                    assertThrows(
+                            BrokerRefusedException.class, () -> consumer.receive(1, Deadline.LONG));
 
             assertEquals(ResponseCode.NO_PERMISSION, refusal.code());
             assertThrows(ClientConfigException.class, () -> consumer.receive(33, BRIEFLY));

@@ -20,6 +20,9 @@ final class Scenarios {
         BY_NAME.put("push-broadcast", PushScenarios::broadcast);
         BY_NAME.put("push-tags", PushScenarios::tags);
         BY_NAME.put("push-successor", PushScenarios::successor);
+        BY_NAME.put("pop-members", PopScenarios::members);
+        BY_NAME.put("pop-switch", PopScenarios::switchModes);
+        BY_NAME.put("pop-retry", PopScenarios::retry);
         BY_NAME.put("delay-level", RetryScenarios::delayLevel);
         BY_NAME.put("retry-dead", RetryScenarios::deadLetters);
         BY_NAME.put("retry-orderly", RetryScenarios::orderlyDeadLetter);
