@@ -9,6 +9,7 @@ import io.apogeemq.remoting.transport.RemotingException;
 import io.apogeemq.remoting.transport.RequestReceiver;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.EventLoopGroup;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,10 +24,12 @@ import java.util.function.Consumer;
 final class ConnectionPool {
     private final ClientConfig config;
     private final EventLoops loops;
+    private final EventLoopGroup threads;
     private final RequestReceiver receiver;
     private final ConcurrentMap<String, CompletableFuture<ChannelConnection>> byAddress =
             new ConcurrentHashMap<>();
     private final TlsClient tls; // null: plaintext
+    private final boolean ownsTls;
     private volatile boolean closed;
 
     ConnectionPool(ClientConfig config, EventLoops loops, RequestReceiver receiver) {
@@ -34,6 +37,18 @@ final class ConnectionPool {
         this.loops = loops;
         this.receiver = receiver;
         this.tls = config.tls().isEnabled() ? new TlsClient(config.tls()) : null;
+        this.ownsTls = tls != null;
+        this.threads = loops.group();
+    }
+
+    /** A pool on other threads that shares the settings and the TLS of its parent. */
+    ConnectionPool(ConnectionPool parent, EventLoopGroup threads, RequestReceiver receiver) {
+        this.config = parent.config;
+        this.loops = parent.loops;
+        this.receiver = receiver;
+        this.tls = parent.tls;
+        this.ownsTls = false;
+        this.threads = threads;
     }
 
     void prepareTls() {
@@ -80,7 +95,7 @@ final class ConnectionPool {
                     connection.thenAccept(ChannelConnection::close); // if it was open
                 });
         byAddress.clear();
-        if (tls != null) {
+        if (ownsTls) {
             tls.close();
         }
     }
@@ -131,6 +146,7 @@ final class ConnectionPool {
         ChannelFuture connecting =
                 Channels.connect(
                         loops,
+                        threads,
                         address,
                         config.connectTimeout(),
                         config.connection(),

@@ -11,6 +11,7 @@ import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.remoting.transport.RemotingException;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +52,24 @@ public final class RemotingClient implements Caller {
                         loops,
                         new RequestDispatcher(processors, InFlightLimits.DEFAULT, listener));
         this.silentPeers = new SilentPeers(config.silenceTimeout());
+    }
+
+    private RemotingClient(RemotingClient parent, EventLoop ioThread, ProcessorTable processors) {
+        this.loops = parent.loops;
+        this.connections =
+                new ConnectionPool(
+                        parent.connections,
+                        ioThread,
+                        new RequestDispatcher(processors, InFlightLimits.DEFAULT, ConnectionListener.NONE));
+        this.silentPeers = parent.silentPeers;
+    }
+
+    /**
+     * A client with connections of its own, all on one of our io threads. It is cheap to make and to close,
+     * since it shares the rest, and works only while this one is open.
+     */
+    public RemotingClient child(EventLoop ioThread, ProcessorTable processors) {
+        return new RemotingClient(this, ioThread, processors);
     }
 
     /**

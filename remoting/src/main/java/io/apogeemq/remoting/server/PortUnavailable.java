@@ -7,6 +7,11 @@ public final class PortUnavailable extends RuntimeException {
     private final int port;
 
     PortUnavailable(String address, int port, Throwable cause) {
+        this(address, port, "listenPort", cause);
+    }
+
+    /** @param setting the name of the one that chooses the port */
+    public PortUnavailable(String address, int port, String setting, Throwable cause) {
         super(
                 "cannot listen on "
                         + address
@@ -14,7 +19,7 @@ public final class PortUnavailable extends RuntimeException {
                         + port
                         + " ("
                         + cause.getMessage()
-                        + "); stop the process that uses the port, or set listenPort to another one",
+                        + "); stop the process that uses the port, or set " + setting + " to another one",
                 cause);
         this.port = port;
     }

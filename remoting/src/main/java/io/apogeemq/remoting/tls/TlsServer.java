@@ -95,6 +95,17 @@ public final class TlsServer implements AutoCloseable {
     }
 
     /**
+     * Prepares TLS for a port whose clients use it by default, and give up soon. Blocks.
+     *
+     * @throws TlsException as {@link #prepare}
+     */
+    public void prepareFor(Protocol protocol) {
+        if (mode() != TlsMode.DISABLED) {
+            contexts().get(protocol);
+        }
+    }
+
+    /**
      * Puts TLS in front of the handlers of an accepted channel. What they write is held back until
      * the peer has sent a byte. For plaintext, nothing of this stays in the pipeline; for TLS they
      * get the event {@link TlsStarted} before any bytes.

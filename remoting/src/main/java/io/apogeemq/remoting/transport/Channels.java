@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -71,23 +72,25 @@ public final class Channels {
             Duration timeout,
             ConnectionOptions options,
             RequestReceiver receiver) {
-        return connect(loops, address, timeout, options, receiver, channel -> {});
+        return connect(loops, loops.group(), address, timeout, options, receiver, channel -> {});
     }
 
     /**
      * The same, with more handlers.
      *
+     * @param threads those of {@code loops} that may serve the channel
      * @param prepare gets the channel before it connects
      */
     public static ChannelFuture connect(
             EventLoops loops,
+            EventLoopGroup threads,
             InetSocketAddress address,
             Duration timeout,
             ConnectionOptions options,
             RequestReceiver receiver,
             Consumer<Channel> prepare) {
         return new Bootstrap()
-                .group(loops.group())
+                .group(threads)
                 .channel(loops.clientChannel())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(timeout.toMillis()))

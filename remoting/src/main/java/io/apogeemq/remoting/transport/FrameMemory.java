@@ -24,7 +24,7 @@ public final class FrameMemory {
     private long taken; // guarded by lock
     private int waiting; // connections, guarded by lock
 
-    FrameMemory(long budgetBytes) {
+    public FrameMemory(long budgetBytes) {
         this.budgetBytes = budgetBytes;
     }
 
