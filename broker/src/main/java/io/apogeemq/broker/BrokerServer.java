@@ -413,6 +413,12 @@ public final class BrokerServer implements AutoCloseable {
         return config.identity().address();
     }
 
+    /** The settings in force, with those that were changed at run time. */
+    public ConfigValues settings() {
+        BrokerTerm now = term;
+        return now == null ? config.values() : now.settings();
+    }
+
     public BrokerMetrics metrics() {
         return metrics;
     }

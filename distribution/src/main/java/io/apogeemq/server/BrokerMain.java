@@ -1,5 +1,6 @@
 package io.apogeemq.server;
 
+import io.apogeemq.broker.config.GrpcKeys;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
@@ -53,6 +54,7 @@ public final class BrokerMain implements ServerProgram {
             usage: mqbroker [options] [key=value ...]
               -c, --configFile FILE        settings, as lines key=value (default: conf/broker.conf)
               -n, --namesrvAddr LIST       name servers: host:port;host:port
+                  --enable-proxy           also serve gRPC clients, on grpcServerPort (default 8081)
               -p, --printConfigItem        print the effective settings and exit
               -m, --printImportantConfig   print the most important settings and exit
                   --explain                with -p or -m: also print source and meaning of each value
@@ -78,15 +80,16 @@ public final class BrokerMain implements ServerProgram {
                 .addOption("p", "printConfigItem", false, "print the settings")
                 .addOption("m", "printImportantConfig", false, "print the important settings")
                 .addOption(null, "explain", false, "print them with their sources")
-                .addOption(null, "enable-proxy", false, "refused");
+                .addOption(null, "enable-proxy", false, "serve gRPC clients");
     }
 
     @Override
     public List<String> run(Start start) throws ParseException {
-        if (start.line().hasOption("enable-proxy")) {
+        boolean enablesProxy = start.line().hasOption("enable-proxy");
+        if (enablesProxy && start.configFile().filter(file -> file.toString().endsWith(".json")).isPresent()) {
+            // RocketMQ's option -pc arrives here as -p -c.
             throw new ParseException(
-                    "--enable-proxy: this release has no proxy. Omit the option: 4.x and 5.x clients of the remoting protocol connect to the broker directly;"
-                            + " gRPC clients are not supported");
+                    "-pc: the gRPC gateway has no file of its own. Omit the option, and put grpcServerPort into the broker's settings");
         }
         ConfigValues values = values(start);
         start.warnings().checkBroker(values);
@@ -106,7 +109,11 @@ public final class BrokerMain implements ServerProgram {
         BrokerServer server = start.parts().add(new BrokerServer(config, loops));
         server.start();
         monitoring.watch(server::health, server.metrics()::collect);
-        return List.of(bootLine(config, server));
+        List<String> lines = new ArrayList<>(List.of(bootLine(config, server)));
+        if (enablesProxy || GrpcKeys.hasPort(values)) {
+            GrpcStart.start(start.parts(), server, loops, enablesProxy, start.warnings()::add).ifPresent(lines::add);
+        }
+        return lines;
     }
 
     private static ConfigValues values(Start start) {

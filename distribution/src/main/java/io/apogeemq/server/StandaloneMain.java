@@ -1,5 +1,6 @@
 package io.apogeemq.server;
 
+import io.apogeemq.broker.config.GrpcKeys;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.MetricsKeys;
 import io.apogeemq.common.config.ConfigResolver;
@@ -34,6 +35,7 @@ public final class StandaloneMain implements ServerProgram {
                   --consoleHosts LIST  host names under which browsers reach it, besides localhost
                   --consoleReadOnly    it refuses changes also on loopback
                   --noConsole          start no console
+                  --noGrpc             serve no gRPC clients (default: on grpcServerPort, 8081)
                   --version            print the version and exit
               -h, --help               print this and exit
             Precedence of broker settings: key=value arguments, environment (APOGEE_KEY_NAME), file.
@@ -54,6 +56,7 @@ public final class StandaloneMain implements ServerProgram {
         return ConsoleOptions.EMBEDDED
                 .addTo(new Options())
                 .addOption(null, "noConsole", false, "start no console")
+                .addOption(null, "noGrpc", false, "serve no gRPC clients")
                 .addOption("n", "namesrvPort", true, "port of the name server")
                 .addOption(null, "ports", true, "auto: free ports");
     }
@@ -72,6 +75,7 @@ public final class StandaloneMain implements ServerProgram {
         if (anyPorts) {
             resolver.option("--ports", BrokerConfigKeys.LISTEN_PORT, "0");
             resolver.fallback("--ports", MetricsKeys.PORT, "0");
+            resolver.fallback("--ports", GrpcKeys.PORT, "0");
         }
         ConfigValues values = resolver.resolve();
         values.notice().ifPresent(log::warn);
@@ -96,6 +100,9 @@ public final class StandaloneMain implements ServerProgram {
             console = console.withTls(TlsStart.settings(values));
             lines.add(
                     ConsoleOptions.line(ConsoleOptions.EMBEDDED.start(start, console, nameServer)));
+        }
+        if (!line.hasOption("noGrpc")) { // last, since it prepares itself in the background
+            server.startGateway(start.warnings()::add).ifPresent(lines::add);
         }
         return lines;
     }

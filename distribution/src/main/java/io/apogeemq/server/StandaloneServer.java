@@ -29,17 +29,23 @@ public final class StandaloneServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StandaloneServer.class);
 
     private final Parts parts;
+    private final EventLoops loops;
+    private final BrokerServer broker;
     private final String nameServerAddress;
     private final List<String> bootLines;
     private final Optional<String> monitoringUrl;
 
     private StandaloneServer(
             Parts parts,
+            EventLoops loops,
+            BrokerServer broker,
             String nameServerAddress,
             List<String> bootLines,
             Optional<String> monitoringUrl) {
         this.monitoringUrl = monitoringUrl;
         this.parts = parts;
+        this.loops = loops;
+        this.broker = broker;
         this.nameServerAddress = nameServerAddress;
         this.bootLines = bootLines;
     }
@@ -111,6 +117,8 @@ public final class StandaloneServer implements AutoCloseable {
             String bindAddress = brokerConfig.bindAddress();
             return new StandaloneServer(
                     parts,
+                    loops,
+                    broker,
                     localAddress(bindAddress) + ':' + nameServer.port(),
                     List.of(
                             NamesrvMain.bootLine(bindAddress, nameServer),
@@ -150,6 +158,11 @@ public final class StandaloneServer implements AutoCloseable {
         return bootLines;
     }
 
+    /** Adds a gateway for gRPC clients, without waiting for it; returns the line that says where it is. */
+    Optional<String> startGateway(Consumer<String> warn) {
+        return GrpcStart.start(parts, broker, loops, false, warn);
+    }
+
     /** A line that says where the metrics are, if the port is open. */
     Optional<String> metricsLine() {
         return monitoringUrl.map(url -> "Metrics: " + url + "/metrics");
@@ -161,7 +174,7 @@ public final class StandaloneServer implements AutoCloseable {
         parts.close();
     }
 
-    private static String localAddress(String bindAddress) {
+    static String localAddress(String bindAddress) {
         return bindAddress.equals("0.0.0.0") || bindAddress.equals("::")
                 ? "127.0.0.1"
                 : bindAddress;

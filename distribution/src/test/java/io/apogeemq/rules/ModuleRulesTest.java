@@ -76,6 +76,32 @@ class ModuleRulesTest {
                 "io.apogeemq.broker..",
                 "io.apogeemq.namesrv..");
         forbid("io.apogeemq.broker..", "io.apogeemq.client..", "io.apogeemq.namesrv..");
+        forbid(
+                "io.apogeemq.grpc..",
+                "io.apogeemq.store..",
+                "io.apogeemq.broker..",
+                "io.apogeemq.namesrv..",
+                "io.apogeemq.client..");
+    }
+
+    @Test
+    void grpcStaysInTheGatewayWhichOneClassStarts() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.apogeemq.grpc..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.grpc..", "com.google.protobuf..", "apache.rocketmq.v2..")
+                .check(ours);
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.apogeemq.grpc..")
+                .and()
+                .doNotHaveSimpleName("GrpcStart")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.apogeemq.grpc..")
+                .check(ours);
     }
 
     private static void forbid(String from, String... to) {
@@ -98,6 +124,7 @@ class ModuleRulesTest {
                         "io.apogeemq.store..",
                         "io.apogeemq.namesrv..",
                         "io.apogeemq.broker..",
+                        "io.apogeemq.grpc..",
                         "io.apogeemq.client..")
                 .should()
                 .dependOnClassesThat()
@@ -136,7 +163,7 @@ class ModuleRulesTest {
     @Test
     void packagesOfAModuleFormNoCycle() {
         for (String module :
-                new String[] {"common", "store", "namesrv", "broker", "client", "console"}) {
+                new String[] {"common", "store", "namesrv", "broker", "grpc", "client", "console"}) {
             slices().matching("io.apogeemq." + module + ".(*)..")
                     .should()
                     .beFreeOfCycles()

@@ -133,7 +133,7 @@ class BrokerMainTest {
             delimiter = ';',
             value = {
                 "--nonsense; 2; nonsense",
-                "-n ns:9876 --enable-proxy -pc rmq-proxy.json; 2; this release has no proxy",
+                "-n ns:9876 --enable-proxy -pc rmq-proxy.json; 2; has no file of its own",
                 "brokerClusterName=; 6; config key 'brokerClusterName'",
                 "-c /no/such/file; 2; config file '/no/such/file': not found",
                 "-n noport; 2; 'namesrvAddr'",

@@ -341,7 +341,7 @@ public final class BrokerConfigKeys {
                         .add(BROKER_CLUSTER_NAME, BROKER_NAME, BROKER_ID, BROKER_ROLE)
                         .add(NAMESRV_ADDR, EMBEDDED_NAMESRV_ADDR)
                         .add(LISTEN_PORT, BIND_ADDRESS, BROKER_IP1, BROKER_IP2)
-                        .add(ADVERTISED_PORT, IO_TRANSPORT)
+                        .add(ADVERTISED_PORT, GrpcKeys.PORT, IO_TRANSPORT)
                         .section("Replication")
                         .add(HA_LISTEN_PORT)
                         .add(ReplicationKeys.all())

@@ -1,0 +1,92 @@
+package io.apogeemq.grpc;
+
+import java.util.concurrent.CompletableFuture;
+import io.apogeemq.remoting.transport.EventLoops;
+import io.apogeemq.grpc.port.GrpcPort;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.apogeemq.remoting.tls.TlsException;
+import io.apogeemq.remoting.tls.TlsServer;
+
+/**
+ * Serves RocketMQ 5's gRPC clients on one port, with and without TLS.
+ *
+ * <p>Loading gRPC takes about as long as starting a broker, so it happens on a thread of its own. The port
+ * is open from the beginning, and early connections wait.
+ *
+ * <p>Threads: created, started and closed by one thread. Close it before its {@link EventLoops}.
+ */
+public final class Gateway implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Gateway.class);
+
+    private final GatewayConfig config;
+    private final EventLoops loops;
+    private final GrpcPort port;
+    private final int portNumber;
+    private final Thread starting = new Thread(this::serve, "grpc-start");
+    private CompletableFuture<GatewayServer> server; // null until it is started
+
+    /**
+     * Opens the port without serving yet.
+     *
+     * @throws io.apogeemq.remoting.server.PortUnavailable if it can't be bound
+     */
+    public Gateway(GatewayConfig config, EventLoops loops) {
+        this.config = config;
+        this.loops = loops;
+        this.port = new GrpcPort(loops, config.address());
+        this.portNumber = port.address().getPort();
+    }
+
+    /** Starts in the background; the future completes when calls are served. */
+    public CompletableFuture<Void> start() {
+        server = new CompletableFuture<>();
+        starting.setDaemon(true);
+        starting.start();
+        return server.thenRun(() -> {});
+    }
+
+    private void serve() {
+        try {
+            GatewayServer started = new GatewayServer(config, loops);
+            port.accept(started::accept);
+            log.info("serving gRPC address={} port={}", config.address().getHostString(), portNumber);
+            server.complete(started);
+        } catch (RuntimeException | Error e) { // the boundary of this thread
+            log.error("gRPC can't be started, and its port is closed port={}", portNumber, e);
+            port.close();
+            server.completeExceptionally(e);
+            return;
+        }
+        try {
+            loops.tls().prepareFor(TlsServer.Protocol.H2); // most SDKs use it, and wait only three seconds
+        } catch (TlsException e) {
+            log.warn("gRPC clients can't use TLS: {}", e.getMessage());
+        }
+    }
+
+    /** The actual port, also if 0 was configured. */
+    public int port() {
+        return portNumber;
+    }
+
+    /** The memory that the calls and clients of open connections take now. */
+    public long bytesInUse() {
+        return server.join().bytesInUse();
+    }
+
+    /** Takes no new calls, ends those that wait, and gives the others a moment to finish. */
+    @Override
+    public void close() {
+        port.close();
+        if (server != null) {
+            server.exceptionally(logged -> null).join();
+            server.thenAccept(GatewayServer::close);
+            try {
+                starting.join();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

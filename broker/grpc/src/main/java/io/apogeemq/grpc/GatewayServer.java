@@ -1,0 +1,261 @@
+package io.apogeemq.grpc;
+
+import apache.rocketmq.v2.AckMessageRequest;
+import apache.rocketmq.v2.AckMessageResponse;
+import io.apogeemq.grpc.call.ArrivingBytes;
+import io.apogeemq.common.concurrent.BoundedExecutor;
+import io.apogeemq.grpc.cluster.BrokerConnections;
+import io.apogeemq.grpc.telemetry.BrokerRequests;
+import apache.rocketmq.v2.ChangeInvisibleDurationRequest;
+import apache.rocketmq.v2.ChangeInvisibleDurationResponse;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.apogeemq.grpc.call.Client;
+import io.apogeemq.remoting.client.ClientConfig;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.grpc.cluster.Cluster;
+import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.grpc.send.Decisions;
+import io.grpc.DecompressorRegistry;
+import java.time.Duration;
+import apache.rocketmq.v2.EndTransactionRequest;
+import apache.rocketmq.v2.EndTransactionResponse;
+import io.netty.channel.EventLoop;
+import io.apogeemq.remoting.transport.EventLoops;
+import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueRequest;
+import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueResponse;
+import java.util.concurrent.Future;
+import io.apogeemq.grpc.port.Handover;
+import apache.rocketmq.v2.HeartbeatRequest;
+import apache.rocketmq.v2.HeartbeatResponse;
+import java.io.IOException;
+import apache.rocketmq.v2.Message;
+import apache.rocketmq.v2.MessagingServiceGrpc;
+import io.apogeemq.grpc.cluster.NameServers;
+import io.grpc.netty.NettyServerBuilder;
+import apache.rocketmq.v2.NotifyClientTerminationRequest;
+import apache.rocketmq.v2.NotifyClientTerminationResponse;
+import io.apogeemq.grpc.call.Peers;
+import io.apogeemq.remoting.server.ProcessorTable;
+import apache.rocketmq.v2.QueryAssignmentRequest;
+import apache.rocketmq.v2.QueryAssignmentResponse;
+import apache.rocketmq.v2.QueryRouteRequest;
+import apache.rocketmq.v2.QueryRouteResponse;
+import apache.rocketmq.v2.RecallMessageRequest;
+import apache.rocketmq.v2.RecallMessageResponse;
+import io.apogeemq.grpc.receive.Receive;
+import apache.rocketmq.v2.ReceiveMessageRequest;
+import io.apogeemq.grpc.group.Registration;
+import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.grpc.call.RequestReader;
+import io.apogeemq.grpc.route.RouteQueries;
+import io.apogeemq.grpc.cluster.Routes;
+import io.apogeemq.grpc.call.Rpcs;
+import apache.rocketmq.v2.SendMessageRequest;
+import apache.rocketmq.v2.SendMessageResponse;
+import io.apogeemq.grpc.send.Sends;
+import io.apogeemq.grpc.receive.Settlements;
+import io.apogeemq.grpc.telemetry.Telemetry;
+import apache.rocketmq.v2.TelemetryCommand;
+import apache.rocketmq.v2.ThreadStackTrace;
+import java.util.concurrent.TimeUnit;
+import io.apogeemq.remoting.tls.TlsServer;
+import java.io.UncheckedIOException;
+import io.apogeemq.common.concurrent.Workers;
+import io.grpc.Server;
+import io.netty.util.internal.PlatformDependent;
+
+/**
+ * Wires the gateway: the list of RPCs, and grpc-java with its limits on the io threads of the process.
+ *
+ * <p>Threads: created and closed by one thread at a time.
+ */
+final class GatewayServer {
+    private static final int MAX_CALLS_OF_A_CONNECTION = 4096;
+    private static final int WINDOW_BYTES = 1024 * 1024;
+    private static final int RESET_WINDOW_SECONDS = 10;
+    private static final int PING_SECONDS = 30;
+    private static final Duration DRAIN = Duration.ofSeconds(2);
+
+    private final GatewayConfig config;
+    private final EventLoops loops;
+    private final RemotingClient remoting;
+    private final Workers workers = new BoundedExecutor("grpc-unpack", 2, 4096);
+    private final Handover handover = new Handover();
+    private final Peers peers;
+    private final Server server;
+    private final Future<?> sweeps;
+
+    GatewayServer(GatewayConfig config, EventLoops loops) {
+        LibraryLog.install();
+        this.config = config;
+        this.loops = loops;
+        this.remoting =
+                new RemotingClient(
+                        ClientConfig.DEFAULT.withTls(loops.clientTls()), loops, ProcessorTable.NONE, ConnectionListener.NONE);
+        var nameServers = new NameServers(config.nameServers(), remoting.signingWith(config.credentials()));
+        Routes routes = new Routes(nameServers, Clock.SYSTEM);
+        this.peers = new Peers(new Cluster(routes, config.localAddress()), this::connect, workers, memoryBytes());
+        this.server = start(rpcs(config.maxMessageBytes()));
+        this.sweeps =
+                loops.group()
+                        .scheduleWithFixedDelay(
+                                () -> {
+                                    routes.sweep();
+                                    peers.sweep();
+                                },
+                                1,
+                                1,
+                                TimeUnit.MINUTES);
+    }
+
+    private static Rpcs rpcs(int maxMessageBytes) {
+        Rpcs rpcs = new Rpcs();
+        rpcs.unary(
+                MessagingServiceGrpc.getQueryRouteMethod(),
+                RequestReader.of(QueryRouteRequest.parser()),
+                status -> QueryRouteResponse.newBuilder().setStatus(status).build(),
+                RouteQueries::route);
+        rpcs.unary(
+                MessagingServiceGrpc.getQueryAssignmentMethod(),
+                RequestReader.of(QueryAssignmentRequest.parser()),
+                status -> QueryAssignmentResponse.newBuilder().setStatus(status).build(),
+                RouteQueries::assignment);
+        rpcs.stream(
+                MessagingServiceGrpc.getTelemetryMethod(),
+                RequestReader.withBulk(
+                        TelemetryCommand.parser(),
+                        TelemetryCommand.THREAD_STACK_TRACE_FIELD_NUMBER,
+                        ThreadStackTrace.THREAD_STACK_TRACE_FIELD_NUMBER),
+                status -> TelemetryCommand.newBuilder().setStatus(status).build(),
+                (call, out) -> new Telemetry(call, out, maxMessageBytes));
+        rpcs.unary(
+                MessagingServiceGrpc.getHeartbeatMethod(),
+                RequestReader.of(HeartbeatRequest.parser()),
+                status -> HeartbeatResponse.newBuilder().setStatus(status).build(),
+                Registration::heartbeat);
+        rpcs.unary(
+                MessagingServiceGrpc.getNotifyClientTerminationMethod(),
+                RequestReader.of(NotifyClientTerminationRequest.parser()),
+                status -> NotifyClientTerminationResponse.newBuilder().setStatus(status).build(),
+                (call, request) -> Registration.termination(call));
+        rpcs.unary(
+                MessagingServiceGrpc.getSendMessageMethod(),
+                RequestReader.withBulk(
+                        SendMessageRequest.parser(),
+                        SendMessageRequest.MESSAGES_FIELD_NUMBER,
+                        Message.BODY_FIELD_NUMBER),
+                status -> SendMessageResponse.newBuilder().setStatus(status).build(),
+                new Sends(maxMessageBytes)::send);
+        rpcs.unary(
+                MessagingServiceGrpc.getEndTransactionMethod(),
+                RequestReader.of(EndTransactionRequest.parser()),
+                status -> EndTransactionResponse.newBuilder().setStatus(status).build(),
+                Decisions::endTransaction);
+        rpcs.unary(
+                MessagingServiceGrpc.getRecallMessageMethod(),
+                RequestReader.of(RecallMessageRequest.parser()),
+                status -> RecallMessageResponse.newBuilder().setStatus(status).build(),
+                Decisions::recall);
+        rpcs.stream(
+                MessagingServiceGrpc.getReceiveMessageMethod(),
+                RequestReader.of(ReceiveMessageRequest.parser()),
+                Receive::status,
+                (call, out) -> new Receive(call, out, maxMessageBytes));
+        rpcs.unary(
+                MessagingServiceGrpc.getAckMessageMethod(),
+                RequestReader.of(AckMessageRequest.parser()),
+                status -> AckMessageResponse.newBuilder().setStatus(status).build(),
+                Settlements::ack);
+        rpcs.unary(
+                MessagingServiceGrpc.getChangeInvisibleDurationMethod(),
+                RequestReader.of(ChangeInvisibleDurationRequest.parser()),
+                status -> ChangeInvisibleDurationResponse.newBuilder().setStatus(status).build(),
+                Settlements::change);
+        rpcs.unary(
+                MessagingServiceGrpc.getForwardMessageToDeadLetterQueueMethod(),
+                RequestReader.of(ForwardMessageToDeadLetterQueueRequest.parser()),
+                status -> ForwardMessageToDeadLetterQueueResponse.newBuilder().setStatus(status).build(),
+                Settlements::deadLetter);
+        return rpcs;
+    }
+
+    private Server start(Rpcs rpcs) {
+        try {
+            return NettyServerBuilder.forAddress(config.address())
+                    .channelFactory(() -> handover)
+                    .bossEventLoopGroup(loops.group())
+                    .workerEventLoopGroup(loops.group())
+                    .withOption(ChannelOption.ALLOCATOR, loops.allocator())
+                    .withChildOption(ChannelOption.ALLOCATOR, loops.allocator())
+                    .withChildOption(ChannelOption.TCP_NODELAY, true)
+                    .directExecutor()
+                    .fallbackHandlerRegistry(rpcs)
+                    .addTransportFilter(peers.filter())
+                    .addStreamTracerFactory(ArrivingBytes.factory())
+                    // No SDK compresses calls, and gRPC would unpack them on the io thread.
+                    .decompressorRegistry(DecompressorRegistry.emptyInstance().with(io.grpc.Codec.Identity.NONE, false))
+                    .maxInboundMessageSize(maxRequestBytes())
+                    .maxConcurrentCallsPerConnection(MAX_CALLS_OF_A_CONNECTION)
+                    .flowControlWindow(WINDOW_BYTES)
+                    // All calls of a client may reach their deadline together.
+                    .maxRstFramesPerWindow(MAX_CALLS_OF_A_CONNECTION, RESET_WINDOW_SECONDS)
+                    .handshakeTimeout(PING_SECONDS, TimeUnit.SECONDS)
+                    // A dead client would hold its leases.
+                    .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+                    .keepAliveTimeout(PING_SECONDS, TimeUnit.SECONDS)
+                    // SDKs ping more often than gRPC allows by default, and without calls.
+                    .permitKeepAliveTime(10, TimeUnit.SECONDS)
+                    .permitKeepAliveWithoutCalls(true)
+                    .build()
+                    .start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private int maxRequestBytes() {
+        return (int) Math.min(Integer.MAX_VALUE, (long) config.maxMessageBytes() + RequestReader.MAX_STRUCTURE_BYTES);
+    }
+
+    /** A request is first in direct memory and then on the heap. One call gets a quarter at most. */
+    private long memoryBytes() {
+        long smaller = Math.min(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory());
+        return Math.max(smaller / 3, 6L * maxRequestBytes());
+    }
+
+    private BrokerConnections connect(Client client, EventLoop ioThread) {
+        return new BrokerConnections(
+                remoting.child(ioThread, BrokerRequests.of(client, config.maxMessageBytes())),
+                config.credentials(),
+                ioThread,
+                address -> address.equals(config.advertisedAddress()) ? config.localAddress() : address);
+    }
+
+    /** Serves a connection that the port has accepted. */
+    void accept(Channel channel) {
+        peers.add(channel);
+        loops.tls().addTo(channel, TlsServer.Protocol.H2);
+        handover.pass(channel);
+    }
+
+    long bytesInUse() {
+        return peers.bytesInUse();
+    }
+
+    void close() {
+        sweeps.cancel(false);
+        server.shutdown();
+        peers.endWaitingCalls();
+        try {
+            if (!server.awaitTermination(DRAIN.toMillis(), TimeUnit.MILLISECONDS)) {
+                server.shutdownNow().awaitTermination(DRAIN.toMillis(), TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException e) {
+            server.shutdownNow();
+            Thread.currentThread().interrupt();
+        }
+        remoting.close();
+        workers.close();
+    }
+}

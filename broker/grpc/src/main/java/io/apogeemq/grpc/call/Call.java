@@ -1,0 +1,197 @@
+package io.apogeemq.grpc.call;
+
+import java.util.function.BiFunction;
+import java.util.concurrent.CompletableFuture;
+import io.apogeemq.grpc.cluster.Destination;
+import java.time.Duration;
+import io.apogeemq.remoting.protocol.Forwarded;
+import java.util.function.Function;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.grpc.cluster.Route;
+import io.apogeemq.grpc.cluster.Routes;
+import java.util.concurrent.ScheduledExecutorService;
+import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import java.util.function.Supplier;
+import io.apogeemq.grpc.cluster.Target;
+import java.util.concurrent.TimeUnit;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
+
+/**
+ * A call as its handler sees it: who asks, until when, and the way to the brokers. Every request that it
+ * sends names the client, so that the broker decides with the client's rights. Futures complete on the
+ * io thread, and fail with what {@link Statuses#refusal(Throwable)} understands.
+ */
+public final class Call {
+    /** An answer needs this long to reach the client. */
+    private static final long MARGIN_NANOS = Duration.ofMillis(100).toNanos();
+
+    private static final long USUAL_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final long LONGEST_NANOS = Duration.ofMinutes(5).toNanos();
+
+    private final Peer peer;
+    private final Client client;
+    private final Forwarded identity;
+    private final Charge charge;
+    private final long endNanos;
+    private int users = 1; // of the charge: the stream, and each request on its way
+    private boolean isOver;
+
+    /** @param deadline null if the client has set none */
+    Call(Peer peer, Client client, Forwarded identity, io.grpc.Deadline deadline) {
+        this(
+                peer,
+                client,
+                identity,
+                deadline == null
+                        ? USUAL_NANOS
+                        : Math.min(LONGEST_NANOS, deadline.timeRemaining(TimeUnit.NANOSECONDS))
+                                - MARGIN_NANOS);
+    }
+
+    private Call(Peer peer, Client client, Forwarded identity, long nanos) {
+        this.peer = peer;
+        this.client = client;
+        this.identity = identity;
+        this.charge = new Charge(peer);
+        this.endNanos = System.nanoTime() + nanos;
+    }
+
+    /** A call for work that has its own time limit, and that goes on when this one ends. */
+    public Call aside(Duration limit) {
+        return new Call(peer, client, identity, limit.toNanos());
+    }
+
+    /** The same with the client's newest valid signature. Only for a call that a broker has accepted. */
+    public Call renewed(Duration limit) {
+        return new Call(peer, client, client.lastAccepted(), limit.toNanos());
+    }
+
+    public Client client() {
+        return client;
+    }
+
+    /** The client's IP address. */
+    public String address() {
+        return identity.address();
+    }
+
+    public ScheduledExecutorService ioThread() {
+        return peer.ioThread();
+    }
+
+    /** The memory of this call, which is released when it is over. */
+    public Charge charge() {
+        return charge;
+    }
+
+    /** The time until the answer has to leave; 0 when it is late. */
+    public long millisLeft() {
+        return Math.max(0, TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime()));
+    }
+
+    /** Whether the call is answered or cancelled, or its client has left. */
+    public boolean isOver() {
+        return isOver || client.isClosed();
+    }
+
+    /** The route of a topic. It must not be shown before a broker has accepted the client. */
+    public CompletableFuture<Route> route(String topic) {
+        return here(routes().get(topic));
+    }
+
+    /** The same, as the name servers have it now. */
+    public CompletableFuture<Route> freshRoute(String topic) {
+        return here(routes().fresh(topic));
+    }
+
+    /** The recent settings of a topic. */
+    public CompletableFuture<TopicConfig> topic(String name) {
+        return client.topics().get(name, () -> askForTopic(name));
+    }
+
+    /** The settings of a topic now, which also proves that the client may see it. */
+    public CompletableFuture<TopicConfig> freshTopic(String name) {
+        return askForTopic(name).thenCompose(now -> client.topics().fresh(name, () -> CompletableFuture.completedFuture(now)));
+    }
+
+    private CompletableFuture<TopicConfig> askForTopic(String name) {
+        return aside(Duration.ofMillis(millisLeft())) // other calls may wait for the answer too
+                .forward(
+                        name,
+                        Destination.anyBroker(),
+                        target -> Forwarding.topicRequest(name),
+                        (target, answer) -> {
+                            Statuses.requireSuccess(answer);
+                            return TopicConfigJson.fromJson(answer.bodyBytes());
+                        });
+    }
+
+    /** The recent settings of a group, from the given source if there are none. */
+    public CompletableFuture<SubscriptionGroupConfig> group(
+            String name, Supplier<CompletableFuture<SubscriptionGroupConfig>> ask) {
+        return client.groups().get(name, ask);
+    }
+
+    /**
+     * Sends a request to a broker of a topic, and holds it while there is none that takes it.
+     *
+     * @param read makes the result from the answer, or throws a {@link Refusal}; must not keep the answer
+     */
+    public <T> CompletableFuture<T> forward(
+            String topic,
+            Destination destination,
+            Function<Target, Request> request,
+            BiFunction<Target, RemotingCommand, T> read) {
+        users++;
+        return new Forwarding<>(this, topic, destination, request, read).start();
+    }
+
+    /** Sends a request to one address, once. */
+    public <T> CompletableFuture<T> ask(
+            String address, Request request, Function<RemotingCommand, T> read) {
+        return send(address, request)
+                .thenApply(
+                        answer -> {
+                            try {
+                                return read.apply(answer);
+                            } finally {
+                                answer.release();
+                            }
+                        });
+    }
+
+    /** The address of the broker in this process. */
+    public String home() {
+        return peer.cluster().home();
+    }
+
+    CompletableFuture<RemotingCommand> send(String address, Request request) {
+        long timeoutMillis = Math.max(millisLeft(), TimeUnit.NANOSECONDS.toMillis(MARGIN_NANOS));
+        return client.brokers().call(address, request.from(identity), timeoutMillis + request.graceMillis());
+    }
+
+    Routes routes() {
+        return peer.cluster().routes();
+    }
+
+    Forwarded identity() {
+        return identity;
+    }
+
+    void markOver() {
+        isOver = true;
+    }
+
+    /** A request that is still on its way keeps the memory, so cancelling calls gains a client nothing. */
+    void leave() {
+        if (--users == 0) {
+            charge.release();
+        }
+    }
+
+    private <T> CompletableFuture<T> here(CompletableFuture<T> shared) {
+        return shared.isDone() ? shared : shared.whenCompleteAsync((value, failure) -> {}, ioThread());
+    }
+}

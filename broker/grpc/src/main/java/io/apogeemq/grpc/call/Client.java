@@ -1,0 +1,182 @@
+package io.apogeemq.grpc.call;
+
+import io.apogeemq.grpc.cluster.BrokerConnections;
+import java.util.Collections;
+import java.util.concurrent.CompletableFuture;
+import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
+import io.apogeemq.remoting.protocol.Forwarded;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import java.util.function.Supplier;
+import apache.rocketmq.v2.TelemetryCommand;
+import java.util.concurrent.ThreadLocalRandom;
+import io.apogeemq.common.topic.TopicConfig;
+
+/**
+ * A producer or consumer of an SDK, as one connection sees it. It exists from its first call, whichever
+ * that is, and holds nothing that its next calls could not restore.
+ */
+public final class Client {
+    /** The open telemetry stream. */
+    public interface Commands {
+        /** Sends a command that has no reply; false if the client does not read its stream. */
+        boolean tell(TelemetryCommand command);
+
+        /** Sends a command and returns the reply that repeats its nonce. */
+        CompletableFuture<TelemetryCommand> ask(String nonce, TelemetryCommand command);
+    }
+
+    private static final int BYTES_OF_CONNECTIONS = 4096;
+    private static final int BYTES_OF_A_NAME = 512;
+
+    private final String id;
+    private final Peer peer;
+    private final Charge charge;
+    private final BrokerConnections brokers;
+    private final Recent<TopicConfig> topics = new Recent<>(this);
+    private final Recent<SubscriptionGroupConfig> groups = new Recent<>(this);
+    private final Set<String> published = new LinkedHashSet<>();
+    private final Set<Runnable> waitingCalls = new HashSet<>();
+    private Optional<ConsumerData> consuming = Optional.empty();
+    private Optional<Commands> commands = Optional.empty();
+    private Forwarded lastAccepted;
+    private int turn = ThreadLocalRandom.current().nextInt();
+    private int silentSweeps;
+    private boolean isClosed;
+
+    Client(String id, Forwarded identity, Peer peer, Peers.Connector connector) {
+        this.id = id;
+        this.peer = peer;
+        this.lastAccepted = identity;
+        this.charge = new Charge(peer);
+        charge.add(BYTES_OF_CONNECTIONS);
+        this.brokers = connector.connect(this, peer.ioThread());
+    }
+
+    public String id() {
+        return id;
+    }
+
+    /** A number that grows with each send, for choosing queues. */
+    public int nextTurn() {
+        return turn++;
+    }
+
+    /** The topics that it produces, which a broker has let it see. */
+    public Set<String> published() {
+        return Collections.unmodifiableSet(published);
+    }
+
+    public void publish(String topic) {
+        published.add(topic); // charged with its entry in topics
+    }
+
+    /** Its group and subscriptions, if it is a consumer. */
+    public Optional<ConsumerData> consuming() {
+        return consuming;
+    }
+
+    public void consume(ConsumerData now) {
+        charge.add(bytesOf(now));
+        consuming.ifPresent(before -> charge.remove(bytesOf(before)));
+        consuming = Optional.of(now);
+    }
+
+    private static long bytesOf(ConsumerData consumer) {
+        // A short tag takes many times its length, in the sets of tags and codes.
+        return consumer.subscriptionDataSet().stream()
+                .mapToLong(it -> BYTES_OF_A_NAME + 2L * it.subString().length() + 160L * it.tagsSet().size())
+                .sum();
+    }
+
+    public Optional<Commands> commands() {
+        return commands;
+    }
+
+    public void attach(Commands stream) {
+        commands = Optional.of(stream);
+    }
+
+    public void detach(Commands stream) {
+        commands = commands.filter(attached -> !attached.equals(stream));
+    }
+
+    /** Notes the signature of a call that a broker has accepted. */
+    public void accepted(Call call) {
+        lastAccepted = call.identity();
+    }
+
+    /** The newest valid signature, for a stream that has been open for too long to use its own. */
+    Forwarded lastAccepted() {
+        return lastAccepted;
+    }
+
+    /** Runs long work on another thread; the future completes on the io thread. */
+    public <T> CompletableFuture<T> elsewhere(Supplier<T> work) {
+        return peer.elsewhere(work);
+    }
+
+    /** Adds a call that may wait for long, with what ends it when the client leaves or the gateway stops. */
+    public void addWaiting(Runnable end) {
+        waitingCalls.add(end);
+    }
+
+    public void removeWaiting(Runnable end) {
+        waitingCalls.remove(end);
+    }
+
+    /** Ends its calls that wait, and closes its connections to brokers. */
+    public void close() {
+        if (!isClosed) {
+            isClosed = true;
+            peer.remove(this);
+            endWaitingCalls();
+            brokers.closeSoon();
+            charge.release();
+        }
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    BrokerConnections brokers() {
+        return brokers;
+    }
+
+    Recent<TopicConfig> topics() {
+        return topics;
+    }
+
+    Recent<SubscriptionGroupConfig> groups() {
+        return groups;
+    }
+
+    void chargeName() {
+        charge.add(BYTES_OF_A_NAME);
+    }
+
+    void releaseName() {
+        charge.remove(BYTES_OF_A_NAME);
+    }
+
+    void markActive() {
+        silentSweeps = 0;
+    }
+
+    void closeIfIdle() {
+        if (waitingCalls.isEmpty() && ++silentSweeps > 2) {
+            close();
+        }
+    }
+
+    void endWaitingCalls() {
+        List<Runnable> ending = List.copyOf(waitingCalls);
+        waitingCalls.clear();
+        ending.forEach(Runnable::run);
+    }
+}

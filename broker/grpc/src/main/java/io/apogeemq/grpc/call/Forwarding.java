@@ -1,0 +1,225 @@
+package io.apogeemq.grpc.call;
+
+import java.util.function.BiFunction;
+import apache.rocketmq.v2.Code;
+import java.util.concurrent.CompletableFuture;
+import io.apogeemq.grpc.cluster.Destination;
+import java.time.Duration;
+import java.util.function.Function;
+import io.apogeemq.remoting.protocol.topic.GetTopicConfigRequestHeader;
+import java.util.Optional;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.transport.RemotingException;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.grpc.cluster.Route;
+import io.apogeemq.grpc.cluster.Routes;
+import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.grpc.cluster.Target;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Brings one request to a broker that takes it. SDKs repeat a failed call without a pause and never ask
+ * for a new route because of it, so a failover has to be waited for here.
+ *
+ * <pre>
+ * no master, no connection, "not the master"   certainly not done: held and sent again
+ * connection lost                              may be done: the same if it is repeatable, else an error
+ * no answer in time                            an error
+ * topic, queue or permission lacking           once more with a fresh route
+ * </pre>
+ */
+final class Forwarding<T> {
+    private static final int PAUSE_MILLIS = 100;
+    private static final long MAX_HOLD_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private final Call call;
+    private final Routes routes;
+    private final String topic;
+    private final Destination destination;
+    private final Function<Target, Request> request;
+    private final BiFunction<Target, RemotingCommand, T> read;
+    private final CompletableFuture<T> result = new CompletableFuture<>();
+    private boolean hasFreshRoute;
+    private boolean isHeld;
+    private long heldSinceNanos;
+
+    Forwarding(
+            Call call,
+            String topic,
+            Destination destination,
+            Function<Target, Request> request,
+            BiFunction<Target, RemotingCommand, T> read) {
+        this.call = call;
+        this.routes = call.routes();
+        this.topic = topic;
+        this.destination = destination;
+        this.request = request;
+        this.read = read;
+    }
+
+    static Request topicRequest(String topic) {
+        return Request.repeatable(
+                RequestCode.GET_TOPIC_CONFIG, new GetTopicConfigRequestHeader(topic, false));
+    }
+
+    CompletableFuture<T> start() {
+        attempt(call.route(topic));
+        return result;
+    }
+
+    private void attempt(CompletableFuture<Route> route) {
+        route.whenComplete(
+                (found, failure) -> {
+                    try {
+                        if (failure != null) {
+                            fail(failure);
+                        } else if (call.isOver()) {
+                            fail(new Refusal(Code.REQUEST_TIMEOUT, "the client has left"));
+                        } else if (found.isAbsent()) {
+                            refuseAbsentTopic();
+                        } else {
+                            send(found);
+                        }
+                    } catch (RuntimeException e) {
+                        fail(e);
+                    }
+                });
+    }
+
+    private void send(Route route) {
+        Optional<Target> chosen;
+        try {
+            chosen = destination.in(route, routes::isSuspect);
+        } catch (Refusal e) {
+            if (!retriesWithFreshRoute()) {
+                fail(e);
+            }
+            return;
+        }
+        if (chosen.isEmpty()) {
+            hold(
+                    new Refusal(
+                            Code.PROXY_TIMEOUT,
+                            "the queue of topic '" + topic + "' has no master: see 'mqadmin clusterList'"));
+            return;
+        }
+        Target target = chosen.get();
+        Request sent = request.apply(target);
+        call.send(target.address(), sent)
+                .whenComplete(
+                        (answer, failure) -> {
+                            if (failure == null) {
+                                answered(target, answer);
+                            } else {
+                                unanswered(target, sent, failure);
+                            }
+                        });
+    }
+
+    private void answered(Target target, RemotingCommand answer) {
+        try {
+            if (answer.code() == ResponseCode.TOPIC_NOT_EXIST) {
+                routes.lacks(target.brokerName(), topic);
+            }
+            if (answer.code() == ResponseCode.SERVICE_NOT_AVAILABLE || answer.code() == ResponseCode.GO_AWAY) {
+                routes.suspect(target.address());
+                hold(Statuses.refusal(answer));
+            } else if (!mayBeMisrouted(answer) || !retriesWithFreshRoute()) {
+                result.complete(read.apply(target, answer));
+                call.leave();
+            }
+        } catch (RuntimeException e) {
+            fail(e);
+        } finally {
+            answer.release();
+        }
+    }
+
+    private static boolean mayBeMisrouted(RemotingCommand answer) {
+        return switch (answer.code()) {
+            case ResponseCode.TOPIC_NOT_EXIST, ResponseCode.INVALID_PARAMETER -> true;
+            case ResponseCode.NO_PERMISSION -> !Statuses.isFromAccessControl(answer);
+            default -> false;
+        };
+    }
+
+    private boolean retriesWithFreshRoute() {
+        if (hasFreshRoute) {
+            return false;
+        }
+        hasFreshRoute = true;
+        attempt(call.freshRoute(topic));
+        return true;
+    }
+
+    private void unanswered(Target target, Request sent, Throwable failure) {
+        boolean isUnsent = failure instanceof RemotingException.ConnectFailed;
+        boolean isLost = failure instanceof RemotingException.Closed;
+        if (!call.client().isClosed()) {
+            routes.fresh(topic);
+            if (isUnsent || isLost || failure instanceof RemotingException.TimedOut) {
+                routes.suspect(target.address());
+            }
+        }
+        if (isUnsent || (isLost && sent.isRepeatable())) {
+            hold(Statuses.refusal(failure));
+        } else {
+            fail(failure);
+        }
+    }
+
+    /** Never waits for a name server, which may have failed together with the master. */
+    private void hold(Refusal reason) {
+        routes.fresh(topic);
+        int pauseMillis = isHeld ? PAUSE_MILLIS : 0; // another broker may take it at once
+        if (!isHeld) {
+            isHeld = true;
+            heldSinceNanos = System.nanoTime();
+        }
+        if (call.millisLeft() <= 2L * pauseMillis || System.nanoTime() - heldSinceNanos > MAX_HOLD_NANOS) {
+            fail(reason);
+        } else {
+            call.ioThread().schedule(this::start, pauseMillis, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Only a client that could use the topic is told that it does not exist. */
+    private void refuseAbsentTopic() {
+        Refusal absent =
+                new Refusal(
+                        Code.TOPIC_NOT_FOUND,
+                        "topic '"
+                                + topic
+                                + "' does not exist: create it with 'mqadmin updateTopic'; gRPC"
+                                + " clients create no topics");
+        call.ask(
+                        call.home(),
+                        topicRequest(topic),
+                        answer -> {
+                            if (Statuses.isFromAccessControl(answer)) {
+                                throw Statuses.refusal(answer);
+                            }
+                            return answer.code() == ResponseCode.SUCCESS;
+                        })
+                .whenComplete(
+                        (isAtHome, failure) -> {
+                            if (failure != null) {
+                                fail(failure);
+                            } else if (isAtHome) {
+                                hold(
+                                        new Refusal(
+                                                Code.TOPIC_NOT_FOUND,
+                                                "topic '" + topic + "' exists, but no name server knows it yet"));
+                            } else {
+                                fail(absent);
+                            }
+                        });
+    }
+
+    private void fail(Throwable failure) {
+        result.completeExceptionally(Statuses.refusal(failure));
+        call.leave();
+    }
+}

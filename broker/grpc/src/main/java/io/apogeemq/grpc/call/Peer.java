@@ -1,0 +1,163 @@
+package io.apogeemq.grpc.call;
+
+import io.netty.channel.Channel;
+import io.apogeemq.grpc.cluster.Cluster;
+import apache.rocketmq.v2.Code;
+import java.util.concurrent.CompletableFuture;
+import io.netty.channel.EventLoop;
+import io.apogeemq.remoting.protocol.Forwarded;
+import java.util.HashMap;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import io.grpc.Metadata;
+import io.apogeemq.grpc.status.Refusal;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+
+/** A gRPC connection. It usually carries one client, and many if it comes from a load balancer. */
+final class Peer {
+    private static final int MAX_CLIENTS = 256;
+    private static final int MAX_ID_CHARS = 255;
+
+    /** What may still arrive for calls that have been answered: a client can't know that at once. */
+    private static final int MAX_UNWANTED_BYTES = 16 * 1024 * 1024;
+
+    /** Two users who claim the same id share nothing. */
+    private record Key(String clientId, String accessKey) {}
+
+    private final Channel channel;
+    private final Peers shared;
+    private final InetAddress address;
+    private final Identities identities;
+    private final Map<Key, Client> clients = new HashMap<>();
+    private CompletableFuture<?> lastWork = CompletableFuture.completedFuture(null);
+    private volatile long takenBytes; // written by: its io thread
+    private long unwantedBytes;
+
+    Peer(Channel channel, Peers shared) {
+        this.channel = channel;
+        this.shared = shared;
+        this.address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        this.identities = new Identities(address);
+    }
+
+    EventLoop ioThread() {
+        return channel.eventLoop();
+    }
+
+    Cluster cluster() {
+        return shared.cluster;
+    }
+
+    Forwarded identity(Metadata headers) {
+        return identities.of(headers);
+    }
+
+    /** The client that makes a call, which is added if it is new. */
+    Client client(String id, Forwarded identity) {
+        if (id == null || id.isBlank() || id.length() > MAX_ID_CHARS) {
+            throw new Refusal(
+                    Code.CLIENT_ID_REQUIRED,
+                    "the call needs the header x-mq-client-id, of 1 to " + MAX_ID_CHARS + " characters");
+        }
+        Key key = new Key(id, identity.accessKey());
+        Client client = clients.get(key);
+        if (client == null) {
+            if (clients.size() == MAX_CLIENTS) {
+                throw new Refusal(
+                        Code.TOO_MANY_REQUESTS,
+                        "a connection carries at most " + MAX_CLIENTS + " clients: open another one");
+            }
+            client = new Client(id, identity, this, shared.connector);
+            clients.put(key, client);
+        }
+        client.markActive();
+        return client;
+    }
+
+    void remove(Client client) {
+        clients.values().remove(client);
+    }
+
+    /** Runs long work on another thread, one task of this connection at a time so that others get their turn. */
+    <T> CompletableFuture<T> elsewhere(Supplier<T> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        CompletableFuture<Void> turnOver = new CompletableFuture<>();
+        lastWork.thenRun(() -> start(work, result, turnOver));
+        lastWork = turnOver;
+        return result;
+    }
+
+    private <T> void start(Supplier<T> work, CompletableFuture<T> result, CompletableFuture<Void> turnOver) {
+        CompletableFuture<T> running;
+        try {
+            running = CompletableFuture.supplyAsync(work, shared.workers);
+        } catch (RejectedExecutionException e) {
+            running =
+                    CompletableFuture.failedFuture(
+                            new Refusal(
+                                    Code.TOO_MANY_REQUESTS,
+                                    "too many compressed messages wait to be unpacked: try again"));
+        }
+        running.whenCompleteAsync(
+                (value, failure) -> {
+                    if (failure == null) {
+                        result.complete(value);
+                    } else {
+                        result.completeExceptionally(failure);
+                    }
+                    turnOver.complete(null);
+                },
+                ioThread());
+    }
+
+    boolean take(long bytes) {
+        long after = takenBytes + bytes;
+        if (after > shared.maxBytesOfOne || !shared.memory.take(address, (int) bytes)) {
+            return false;
+        }
+        takenBytes = after;
+        return true;
+    }
+
+    void giveBack(int bytes) {
+        if (bytes > 0) {
+            long after = takenBytes - bytes;
+            takenBytes = after;
+            shared.memory.giveBack(address, bytes);
+        }
+    }
+
+    long bytesInUse() {
+        return takenBytes;
+    }
+
+    /** gRPC buffers these until it has sent the answer, which a client can put off for ever. */
+    void addUnwanted(long bytes) {
+        unwantedBytes += bytes;
+        if (unwantedBytes > MAX_UNWANTED_BYTES) {
+            ioThread().execute(channel::close);
+        }
+    }
+
+    /** Callable from any thread. */
+    void inItsThread(Runnable work) {
+        if (channel.isRegistered()) {
+            ioThread().execute(work);
+        }
+    }
+
+    void endWaitingCalls() {
+        List.copyOf(clients.values()).forEach(Client::endWaitingCalls);
+    }
+
+    void sweep() {
+        List.copyOf(clients.values()).forEach(Client::closeIfIdle);
+    }
+
+    void close() {
+        List.copyOf(clients.values()).forEach(Client::close);
+    }
+}

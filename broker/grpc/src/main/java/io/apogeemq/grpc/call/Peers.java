@@ -1,0 +1,94 @@
+package io.apogeemq.grpc.call;
+
+import io.grpc.Attributes;
+import io.apogeemq.grpc.cluster.BrokerConnections;
+import io.netty.channel.Channel;
+import io.apogeemq.grpc.cluster.Cluster;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import io.netty.channel.EventLoop;
+import io.apogeemq.remoting.transport.FrameMemory;
+import io.grpc.Grpc;
+import io.grpc.ServerTransportFilter;
+import java.net.SocketAddress;
+import io.apogeemq.common.concurrent.Workers;
+
+/**
+ * The open connections, and what they share.
+ *
+ * <p>Threads: safe for any thread.
+ */
+public final class Peers {
+    /** Opens the connections of a client to brokers. */
+    @FunctionalInterface
+    public interface Connector {
+        BrokerConnections connect(Client client, EventLoop ioThread);
+    }
+
+    /** gRPC does not show its channels, only their addresses. */
+    private record Ends(SocketAddress local, SocketAddress remote) {}
+
+    static final Attributes.Key<Peer> PEER = Attributes.Key.create("peer");
+
+    final Cluster cluster;
+    final Connector connector;
+    final Workers workers;
+    final FrameMemory memory;
+    final long maxBytesOfOne;
+    private final ConcurrentMap<Ends, Peer> open = new ConcurrentHashMap<>();
+
+    /**
+     * @param workers for work that is too long for an io thread
+     * @param memoryBytes for all calls together; one address gets half of it, one connection a third
+     */
+    public Peers(Cluster cluster, Connector connector, Workers workers, long memoryBytes) {
+        this.cluster = cluster;
+        this.connector = connector;
+        this.workers = workers;
+        this.memory = new FrameMemory(memoryBytes);
+        this.maxBytesOfOne = Math.min(Integer.MAX_VALUE, memoryBytes / 3);
+    }
+
+    /** Adds an accepted channel, before gRPC gets it. */
+    public void add(Channel channel) {
+        Ends ends = new Ends(channel.localAddress(), channel.remoteAddress());
+        Peer peer = new Peer(channel, this);
+        open.put(ends, peer);
+        channel.closeFuture()
+                .addListener(
+                        closed -> {
+                            open.remove(ends, peer);
+                            peer.close();
+                        });
+    }
+
+    /** Lets the calls of a connection find its {@link Peer}. */
+    public ServerTransportFilter filter() {
+        return new ServerTransportFilter() {
+            @Override
+            public Attributes transportReady(Attributes known) {
+                Peer peer =
+                        open.get(
+                                new Ends(
+                                        known.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR),
+                                        known.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+                return peer == null ? known : known.toBuilder().set(PEER, peer).build();
+            }
+        };
+    }
+
+    /** Ends the calls that only wait, so that their connections can close. */
+    public void endWaitingCalls() {
+        open.values().forEach(peer -> peer.inItsThread(peer::endWaitingCalls));
+    }
+
+    /** Drops the clients that have been silent for a while. */
+    public void sweep() {
+        open.values().forEach(peer -> peer.inItsThread(peer::sweep));
+    }
+
+    /** The memory that calls and clients take now. */
+    public long bytesInUse() {
+        return open.values().stream().mapToLong(Peer::bytesInUse).sum();
+    }
+}

@@ -1,0 +1,120 @@
+package io.apogeemq.grpc.call;
+
+import java.util.function.BiFunction;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import io.grpc.HandlerRegistry;
+import java.util.HashMap;
+import java.io.InputStream;
+import java.util.Map;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.apogeemq.grpc.status.Refusal;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import apache.rocketmq.v2.Status;
+
+/**
+ * The table of RPCs. Every other one is answered as not offered.
+ *
+ * <p>Threads: filled by one thread before the server starts.
+ */
+public final class Rpcs extends HandlerRegistry {
+    /** @param refusals makes the response that holds only a status */
+    record Definition<Q, R>(
+            RequestReader<Q> reader,
+            Function<Status, R> refusals,
+            BiFunction<Call, Responses<R>, StreamHandler<Q>> handlers) {}
+
+    /** Leaves parsing to {@link Rpc}, which can answer bad input with a status. */
+    private static final MethodDescriptor.Marshaller<InputStream> UNPARSED =
+            new MethodDescriptor.Marshaller<>() {
+                @Override
+                public InputStream stream(InputStream value) {
+                    return value;
+                }
+
+                @Override
+                public InputStream parse(InputStream stream) {
+                    return stream;
+                }
+            };
+
+    private final Map<String, ServerMethodDefinition<?, ?>> byName = new HashMap<>();
+
+    /** Adds an RPC with one request and one response. Its handler throws or fails to refuse. */
+    public <Q, R> void unary(
+            MethodDescriptor<Q, R> method,
+            RequestReader<Q> reader,
+            Function<Status, R> refusals,
+            BiFunction<Call, Q, CompletableFuture<R>> handler) {
+        stream(
+                method,
+                reader,
+                refusals,
+                (call, out) ->
+                        request ->
+                                handler.apply(call, request)
+                                        .whenComplete((response, failure) -> answer(out, response, failure)));
+    }
+
+    private static <R> void answer(Responses<R> out, R response, Throwable failure) {
+        if (failure == null) {
+            out.send(response);
+            out.complete();
+        } else {
+            out.refuse(failure);
+        }
+    }
+
+    /** Adds an RPC that has a handler for each call. */
+    public <Q, R> void stream(
+            MethodDescriptor<Q, R> method,
+            RequestReader<Q> reader,
+            Function<Status, R> refusals,
+            BiFunction<Call, Responses<R>, StreamHandler<Q>> handlers) {
+        Definition<Q, R> definition = new Definition<>(reader, refusals, handlers);
+        byName.put(
+                method.getFullMethodName(),
+                ServerMethodDefinition.create(
+                        method.toBuilder(UNPARSED, method.getResponseMarshaller()).build(),
+                        (stream, headers) -> start(stream, headers, definition)));
+    }
+
+    private static <Q, R> ServerCall.Listener<InputStream> start(
+            ServerCall<InputStream, R> stream, Metadata headers, Definition<Q, R> definition) {
+        Peer peer = stream.getAttributes().get(Peers.PEER);
+        if (peer == null) { // the connection is closed already
+            stream.close(io.grpc.Status.UNAVAILABLE, new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        Rpc<Q, R> rpc = new Rpc<>(stream, definition, peer);
+        rpc.start(headers);
+        return rpc;
+    }
+
+    @Override
+    public ServerMethodDefinition<?, ?> lookupMethod(String name, String authority) {
+        ServerMethodDefinition<?, ?> method = byName.get(name);
+        return method != null ? method : notOffered(name);
+    }
+
+    private static ServerMethodDefinition<?, ?> notOffered(String name) {
+        io.grpc.Status status =
+                io.grpc.Status.UNIMPLEMENTED.withDescription(
+                        "ApogeeMQ does not offer the RPC "
+                                + Refusal.quoted(name)
+                                + ": use a producer, a simple consumer or a push consumer, and"
+                                + " mqadmin for administration");
+        return ServerMethodDefinition.create(
+                MethodDescriptor.newBuilder(UNPARSED, UNPARSED)
+                        .setFullMethodName(name)
+                        .setType(MethodDescriptor.MethodType.UNKNOWN)
+                        .build(),
+                (stream, headers) -> {
+                    stream.close(status, new Metadata());
+                    stream.request(Integer.MAX_VALUE);
+                    return new ServerCall.Listener<>() {};
+                });
+    }
+}

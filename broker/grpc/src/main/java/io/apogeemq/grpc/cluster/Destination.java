@@ -1,0 +1,118 @@
+package io.apogeemq.grpc.cluster;
+
+import java.util.ArrayList;
+import apache.rocketmq.v2.Code;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import io.apogeemq.grpc.status.Refusal;
+import com.google.common.hash.Hashing;
+import io.apogeemq.grpc.cluster.Route.Holder;
+
+/** A rule that finds the broker for a request in a route. It is applied again after each failure. */
+@FunctionalInterface
+public interface Destination {
+    /**
+     * Chooses a broker; empty if the request has to wait for one.
+     *
+     * @param isSuspect tells the addresses that have just failed
+     * @throws Refusal if this route has no such broker
+     */
+    Optional<Target> in(Route route, Predicate<String> isSuspect);
+
+    /**
+     * The master of one broker group.
+     *
+     * @param ifUnknown the code for a name that the route lacks
+     */
+    static Destination masterOf(String brokerName, Code ifUnknown) {
+        return (route, isSuspect) -> {
+            for (Holder holder : route.holders()) {
+                if (holder.name().equals(brokerName)) {
+                    return target(holder, Target.NO_QUEUE);
+                }
+            }
+            throw new Refusal(
+                    ifUnknown,
+                    "topic '" + route.topic() + "' is not on a broker " + Refusal.quoted(brokerName));
+        };
+    }
+
+    /** Any broker that knows the topic's settings, a master if possible. */
+    static Destination anyBroker() {
+        return (route, isSuspect) -> {
+            List<Target> all = new ArrayList<>();
+            for (Holder holder : route.offered()) {
+                target(holder, Target.NO_QUEUE).ifPresent(all::add);
+            }
+            for (Holder holder : route.holders()) {
+                holder.slaves().forEach(it -> all.add(new Target(holder.name(), it, Target.NO_QUEUE)));
+            }
+            return all.stream()
+                    .filter(it -> !isSuspect.test(it.address()))
+                    .findFirst()
+                    .or(() -> all.stream().findFirst());
+        };
+    }
+
+    /** The write queues in turn, without those of failed masters while there are others. */
+    static Destination anyQueue(int turn) {
+        return (route, isSuspect) -> {
+            Predicate<Holder> among = it -> it.isUp() && !isSuspect.test(it.master().get());
+            int queues = writeQueues(route, among);
+            if (queues == 0) {
+                requireWriteQueues(route);
+                among = it -> it.master().isPresent();
+                queues = writeQueues(route, among);
+            }
+            return queues == 0 ? Optional.empty() : queue(route, among, Math.floorMod(turn, queues));
+        };
+    }
+
+    /** The queue that Apache's proxy chooses for a message group, whether or not its master is up. */
+    static Destination queueOf(String messageGroup) {
+        return (route, isSuspect) ->
+                queue(
+                        route,
+                        any -> true,
+                        Hashing.consistentHash(
+                                messageGroup.hashCode(), requireWriteQueues(route)));
+    }
+
+    private static int requireWriteQueues(Route route) {
+        int queues = writeQueues(route, any -> true);
+        if (queues == 0) {
+            throw new Refusal(
+                    Code.FORBIDDEN,
+                    "topic '"
+                            + route.topic()
+                            + "' has no writable queue: see the permission in 'mqadmin topicRoute'");
+        }
+        return queues;
+    }
+
+    private static int writeQueues(Route route, Predicate<Holder> among) {
+        int queues = 0;
+        for (Holder holder : route.holders()) {
+            queues += among.test(holder) ? holder.writeQueues() : 0;
+        }
+        return queues;
+    }
+
+    private static Optional<Target> queue(Route route, Predicate<Holder> among, int index) {
+        int left = index;
+        for (Holder holder : route.holders()) {
+            if (among.test(holder)) {
+                if (left < holder.writeQueues()) {
+                    return target(holder, left);
+                }
+                left -= holder.writeQueues();
+            }
+        }
+        return Optional.empty(); // another thread has just found a master to be down
+    }
+
+    private static Optional<Target> target(Holder holder, int queueId) {
+        return holder.master().map(address -> new Target(holder.name(), address, queueId));
+    }
+}

@@ -1,0 +1,94 @@
+package io.apogeemq.grpc.cluster;
+
+import io.apogeemq.remoting.client.Caller;
+import apache.rocketmq.v2.Code;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import io.apogeemq.remoting.protocol.route.GetRouteInfoRequestHeader;
+import java.util.List;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.grpc.status.Statuses;
+import java.util.function.Supplier;
+import io.apogeemq.remoting.protocol.route.TopicRouteData;
+
+/**
+ * Asks the name servers for a route, beginning with the one that answered last.
+ *
+ * <p>Threads: safe for any thread.
+ */
+public final class NameServers {
+    private static final Duration TIMEOUT = Duration.ofSeconds(1); // SDKs wait for three
+    private static final TopicRouteData NO_BROKERS = TopicRouteData.of(List.of(), List.of());
+
+    private final Supplier<List<String>> addresses;
+    private final Caller caller;
+    private volatile int first;
+
+    public NameServers(Supplier<List<String>> addresses, Caller caller) {
+        this.addresses = addresses;
+        this.caller = caller;
+    }
+
+    /** The route, without brokers if the topic is unknown. Fails with a {@link Refusal} if none answers. */
+    CompletableFuture<TopicRouteData> route(String topic) {
+        return new Question(topic).ask(0, false);
+    }
+
+    private final class Question {
+        private final List<String> all = addresses.get();
+        private final int start = first;
+        private final String topic;
+
+        Question(String topic) {
+            this.topic = topic;
+        }
+
+        /** One that has just restarted knows no topic, so "unknown" counts only if no other knows it. */
+        CompletableFuture<TopicRouteData> ask(int asked, boolean isUnknown) {
+            if (asked == all.size()) {
+                return isUnknown
+                        ? CompletableFuture.completedFuture(NO_BROKERS)
+                        : CompletableFuture.failedFuture(silence());
+            }
+            int index = (start + asked) % all.size();
+            var header = new GetRouteInfoRequestHeader(topic, true, "", false);
+            return caller.call(
+                            all.get(index),
+                            RemotingCommand.request(RequestCode.GET_ROUTEINFO_BY_TOPIC, header),
+                            TIMEOUT)
+                    .thenApply(NameServers::read)
+                    .handle(
+                            (route, failure) -> {
+                                if (failure != null || route.brokerDatas().isEmpty()) {
+                                    return ask(asked + 1, isUnknown || failure == null);
+                                }
+                                first = index;
+                                return CompletableFuture.completedFuture(route);
+                            })
+                    .thenCompose(next -> next);
+        }
+
+        private Refusal silence() {
+            return new Refusal(
+                    Code.INTERNAL_SERVER_ERROR,
+                    all.isEmpty()
+                            ? "this broker knows no name server: set its namesrvAddr"
+                            : "no name server gives this broker a route: check its namesrvAddr and its log");
+        }
+    }
+
+    private static TopicRouteData read(RemotingCommand answer) {
+        try {
+            if (answer.code() == ResponseCode.TOPIC_NOT_EXIST) {
+                return NO_BROKERS;
+            }
+            Statuses.requireSuccess(answer);
+            return TopicRouteData.fromJson(answer.bodyBytes());
+        } finally {
+            answer.release();
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.apogeemq.grpc.cluster;
+
+import io.apogeemq.remoting.protocol.route.BrokerData;
+import java.util.Comparator;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import io.apogeemq.remoting.protocol.route.QueueData;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.remoting.protocol.route.TopicRouteData;
+
+/**
+ * The brokers of a topic, sorted by name. Empty if no name server knows the topic.
+ *
+ * <p>A broker that the name servers no longer list stays for {@link #GRACE}: it is probably
+ * restarting, and its message groups must not move to other queues meanwhile.
+ */
+public record Route(String topic, List<Holder> holders) {
+    static final Duration GRACE = Duration.ofMinutes(2);
+
+    /**
+     * A broker group that holds queues of the topic.
+     *
+     * @param master its address; empty during a failover
+     * @param readQueues 0, as {@code writeQueues}, if the permission is lacking
+     * @param listedNanos when a name server last listed it
+     */
+    public record Holder(
+            String name,
+            Optional<String> master,
+            List<String> slaves,
+            int readQueues,
+            int writeQueues,
+            boolean isListed,
+            long listedNanos) {
+
+        /** Whether the name servers know its master. */
+        public boolean isUp() {
+            return isListed && master.isPresent();
+        }
+
+        private Holder unlisted() {
+            return new Holder(name, master, slaves, readQueues, writeQueues, false, listedNanos);
+        }
+    }
+
+    public Route {
+        holders = holders.stream().sorted(Comparator.comparing(Holder::name)).toList();
+    }
+
+    static Route absent(String topic) {
+        return new Route(topic, List.of());
+    }
+
+    public boolean isAbsent() {
+        return holders.isEmpty();
+    }
+
+    /** What SDKs are told. They keep it for 30 s and can't use an empty route, so a failover is hidden. */
+    public List<Holder> offered() {
+        List<Holder> up = holders.stream().filter(Holder::isUp).toList();
+        return up.isEmpty() ? holders : up;
+    }
+
+    /** The route after this answer of a name server. */
+    Route updated(TopicRouteData listed, long nowNanos) {
+        Map<String, Holder> byName = new HashMap<>();
+        for (Holder known : holders) {
+            if (nowNanos - known.listedNanos() < GRACE.toNanos()) {
+                byName.put(known.name(), known.unlisted());
+            }
+        }
+        Map<String, BrokerData> groups = new HashMap<>();
+        listed.brokerDatas().forEach(group -> groups.put(group.brokerName(), group));
+        for (QueueData queues : listed.queueDatas()) {
+            BrokerData group = groups.get(queues.brokerName());
+            if (group != null) {
+                byName.put(queues.brokerName(), holder(group, queues, nowNanos));
+            }
+        }
+        return new Route(topic, List.copyOf(byName.values()));
+    }
+
+    private static Holder holder(BrokerData group, QueueData queues, long nowNanos) {
+        return new Holder(
+                group.brokerName(),
+                group.masterAddress(),
+                List.copyOf(group.brokerAddrs().tailMap(BrokerData.MASTER_ID + 1).values()),
+                QueuePermission.isReadable(queues.perm()) ? queues.readQueueNums() : 0,
+                QueuePermission.isWritable(queues.perm()) ? queues.writeQueueNums() : 0,
+                true,
+                nowNanos);
+    }
+
+    /** The route without an unlisted broker that says it no longer has the topic. */
+    Route withoutUnlisted(String brokerName) {
+        return new Route(
+                topic,
+                holders.stream()
+                        .filter(it -> it.isListed() || !it.name().equals(brokerName))
+                        .toList());
+    }
+}

@@ -1,0 +1,121 @@
+package io.apogeemq.grpc.cluster;
+
+import io.apogeemq.common.concurrent.Clock;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.time.Duration;
+import io.apogeemq.remoting.protocol.route.TopicRouteData;
+
+/**
+ * The routes that clients use, and the brokers that have just failed. One question about a topic is on
+ * its way at a time. While the name servers are silent, the last route stays.
+ *
+ * <p>Threads: safe for any thread; futures complete on any io thread.
+ */
+public final class Routes {
+    /** A route is not asked for more often, whatever fails. */
+    private static final long FRESH_NANOS = Duration.ofMillis(200).toNanos();
+
+    /** An older route is still used, and asked for again meanwhile. */
+    private static final long STALE_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /** An older route is not used before it has been asked for. */
+    private static final long OUTDATED_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private static final long UNUSED_NANOS = Duration.ofMinutes(10).toNanos();
+    private static final long SUSPECT_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private record Known(Route route, long askedNanos) {}
+
+    private final NameServers nameServers;
+    private final Clock clock;
+    private final ConcurrentMap<String, Known> known = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, CompletableFuture<Route>> asked = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, Long> failedNanos = new ConcurrentHashMap<>(); // by address
+
+    public Routes(NameServers nameServers, Clock clock) {
+        this.nameServers = nameServers;
+        this.clock = clock;
+    }
+
+    /** The route of a topic, at once if it is in use. */
+    public CompletableFuture<Route> get(String topic) {
+        Known last = known.get(topic);
+        long age = last == null ? Long.MAX_VALUE : clock.nanoTime() - last.askedNanos();
+        if (age > OUTDATED_NANOS) {
+            return ask(topic);
+        }
+        if (age > STALE_NANOS) {
+            ask(topic);
+        }
+        return CompletableFuture.completedFuture(last.route());
+    }
+
+    /** The route as the name servers have it now. */
+    public CompletableFuture<Route> fresh(String topic) {
+        Known last = known.get(topic);
+        return last != null && clock.nanoTime() - last.askedNanos() < FRESH_NANOS
+                ? CompletableFuture.completedFuture(last.route())
+                : ask(topic);
+    }
+
+    /** Notes that a broker says it does not have a topic. */
+    public void lacks(String brokerName, String topic) {
+        known.computeIfPresent(
+                topic,
+                (any, last) -> kept(last.route().withoutUnlisted(brokerName), last.askedNanos()));
+    }
+
+    /** Notes that a broker took no request, so that those that have a choice go elsewhere. */
+    public void suspect(String address) {
+        failedNanos.put(address, clock.nanoTime());
+    }
+
+    public boolean isSuspect(String address) {
+        Long failed = failedNanos.get(address);
+        return failed != null && clock.nanoTime() - failed < SUSPECT_NANOS;
+    }
+
+    /** Drops what has not been used for a while. */
+    public void sweep() {
+        long now = clock.nanoTime();
+        known.values().removeIf(it -> now - it.askedNanos() > UNUSED_NANOS);
+        failedNanos.values().removeIf(failed -> now - failed > SUSPECT_NANOS);
+    }
+
+    private CompletableFuture<Route> ask(String topic) {
+        CompletableFuture<Route> answer = new CompletableFuture<>();
+        CompletableFuture<Route> running = asked.putIfAbsent(topic, answer);
+        if (running != null) {
+            return running;
+        }
+        nameServers
+                .route(topic)
+                .whenComplete(
+                        (listed, failure) -> {
+                            Known now = known.compute(topic, (any, last) -> next(topic, last, listed));
+                            asked.remove(topic);
+                            if (now != null) {
+                                answer.complete(now.route());
+                            } else if (failure == null) {
+                                answer.complete(Route.absent(topic));
+                            } else {
+                                answer.completeExceptionally(failure);
+                            }
+                        });
+        return answer;
+    }
+
+    /** @param listed null if no name server has answered */
+    private Known next(String topic, Known last, TopicRouteData listed) {
+        long now = clock.nanoTime();
+        Route before = last == null ? Route.absent(topic) : last.route();
+        return kept(listed == null ? before : before.updated(listed, now), now);
+    }
+
+    /** Unknown topics take no memory: clients can invent any number of them. */
+    private static Known kept(Route route, long askedNanos) {
+        return route.isAbsent() ? null : new Known(route, askedNanos);
+    }
+}

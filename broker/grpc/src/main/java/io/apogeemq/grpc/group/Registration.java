@@ -1,0 +1,118 @@
+package io.apogeemq.grpc.group;
+
+import java.util.ArrayList;
+import com.google.protobuf.ByteString;
+import io.apogeemq.grpc.call.Call;
+import io.apogeemq.grpc.call.Client;
+import java.util.Collection;
+import io.apogeemq.remoting.command.CommandHeader;
+import java.util.concurrent.CompletableFuture;
+import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
+import java.time.Duration;
+import io.apogeemq.grpc.call.Futures;
+import java.util.HashMap;
+import java.util.HashSet;
+import io.apogeemq.remoting.protocol.heartbeat.HeartbeatData;
+import apache.rocketmq.v2.HeartbeatRequest;
+import apache.rocketmq.v2.HeartbeatResponse;
+import java.util.List;
+import java.util.Map;
+import io.apogeemq.grpc.status.Names;
+import apache.rocketmq.v2.NotifyClientTerminationResponse;
+import java.util.Optional;
+import io.apogeemq.remoting.protocol.heartbeat.ProducerData;
+import io.apogeemq.grpc.call.Request;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.grpc.cluster.Route;
+import java.util.Set;
+import io.apogeemq.grpc.status.Statuses;
+
+/**
+ * Makes a client known at the masters of its topics, by the heartbeats of remoting clients. A producer's
+ * group is its topic. It is registered only while its telemetry stream is open, since masters ask the
+ * members of that group about open transactions.
+ */
+public final class Registration {
+    /** A master that is slower gets the next heartbeat, in ten seconds. */
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    private Registration() {}
+
+    /** Handles Heartbeat. */
+    public static CompletableFuture<HeartbeatResponse> heartbeat(Call call, HeartbeatRequest request) {
+        Client client = call.client();
+        Optional<ConsumerData> consumer = client.consuming();
+        if (consumer.isEmpty() && !request.getGroup().getName().isEmpty()) {
+            consumer = Optional.of(Subscriptions.consumer(Names.group(request.getGroup()), List.of()));
+        }
+        return atMasters(call, client.commands().isPresent() ? client.published() : Set.of(), consumer)
+                .thenApply(done -> HeartbeatResponse.newBuilder().setStatus(Statuses.OK).build());
+    }
+
+    /** Handles NotifyClientTermination. Masters notice the end of the client's connections. */
+    public static CompletableFuture<NotifyClientTerminationResponse> termination(Call call) {
+        // On the connection of a load balancer, anybody could name this client.
+        return at(call, call.home(), List.of(), Optional.empty())
+                .thenApply(
+                        allowed -> {
+                            call.client().close();
+                            return NotifyClientTerminationResponse.newBuilder().setStatus(Statuses.OK).build();
+                        });
+    }
+
+    /** Succeeds if a broker has accepted the client, and none has refused its rights. */
+    public static CompletableFuture<Void> atMasters(
+            Call call, Collection<String> published, Optional<ConsumerData> consumer) {
+        Call brief = call.aside(PATIENCE);
+        Set<String> produced = Set.copyOf(published);
+        Set<String> topics = new HashSet<>(produced);
+        consumer.ifPresent(it -> it.subscriptionDataSet().forEach(each -> topics.add(each.topic())));
+        List<CompletableFuture<Route>> routes =
+                topics.stream()
+                        .map(topic -> call.route(topic).exceptionally(silent -> new Route(topic, List.of())))
+                        .toList();
+        return Futures.all(routes)
+                .thenCompose(found -> Futures.all(beats(brief, found, produced, consumer)))
+                .thenCompose(
+                        accepted ->
+                                accepted.contains(true)
+                                        ? CompletableFuture.completedFuture(null)
+                                        : at(call, call.home(), List.of(), consumer))
+                .thenRun(() -> call.client().accepted(call));
+    }
+
+    private static List<CompletableFuture<Boolean>> beats(
+            Call call, List<Route> routes, Set<String> produced, Optional<ConsumerData> consumer) {
+        Map<String, List<ProducerData>> byMaster = new HashMap<>();
+        for (Route route : routes) {
+            for (Route.Holder holder : route.holders()) {
+                holder.master()
+                        .map(master -> byMaster.computeIfAbsent(master, any -> new ArrayList<>()))
+                        .filter(groups -> produced.contains(route.topic()))
+                        .ifPresent(groups -> groups.add(new ProducerData(route.topic())));
+            }
+        }
+        return byMaster.entrySet().stream()
+                .map(it -> at(call, it.getKey(), it.getValue(), consumer).handle((done, failure) -> isAccepted(failure)))
+                .toList();
+    }
+
+    private static boolean isAccepted(Throwable failure) {
+        if (failure != null && Statuses.refusal(failure).isAboutAccess()) {
+            throw Statuses.refusal(failure);
+        }
+        return failure == null;
+    }
+
+    static CompletableFuture<Void> at(
+            Call call, String address, List<ProducerData> producers, Optional<ConsumerData> consumer) {
+        var data = new HeartbeatData(call.client().id(), producers, consumer.stream().toList(), 0, false);
+        return call.ask(
+                address,
+                Request.repeatable(RequestCode.HEART_BEAT, CommandHeader.EMPTY, ByteString.copyFrom(data.toJson())),
+                answer -> {
+                    Statuses.requireSuccess(answer);
+                    return null;
+                });
+    }
+}

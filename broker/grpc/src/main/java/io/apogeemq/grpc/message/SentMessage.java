@@ -1,0 +1,238 @@
+package io.apogeemq.grpc.message;
+
+import com.google.protobuf.ByteString;
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Encoding;
+import java.util.Map;
+import apache.rocketmq.v2.Message;
+import io.apogeemq.common.message.MessageProperties;
+import apache.rocketmq.v2.MessageType;
+import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.grpc.status.Refusal;
+import apache.rocketmq.v2.SystemProperties;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * A message of a producer that has passed the checks, with the properties under which remoting clients
+ * know its parts. Source: gRPC spec, "SendMessage".
+ *
+ * @param group empty unless it is a FIFO message
+ * @param properties in their stored form
+ * @param isPacked whether the body is still compressed
+ */
+public record SentMessage(
+        String id,
+        MessageType type,
+        String group,
+        long bornMillis,
+        String properties,
+        ByteString body,
+        boolean isPacked) {
+
+    private static final int MAX_ID_CHARS = 128;
+    private static final int MAX_GROUP_BYTES = 64;
+    private static final int MAX_USER_PROPERTIES = 128;
+    private static final int MAX_PROPERTY_BYTES = 16 * 1024;
+    private static final long MAX_RECOVERY_SECONDS = 3600;
+
+    /**
+     * Checks and translates a message.
+     *
+     * @param sender its address, for a message that names no host
+     * @throws Refusal with the code of the part that is wrong
+     */
+    public static SentMessage of(Message message, String sender, int maxBodyBytes) {
+        SystemProperties system = message.getSystemProperties();
+        MessageType type = type(system);
+        requireBody(message.getBody(), maxBodyBytes);
+        StringBuilder properties = new StringBuilder(256);
+        addUserProperties(message.getUserPropertiesMap(), properties);
+        addTagAndKeys(system, properties);
+        add(properties, PropertyKeys.UNIQUE_KEY, id(system));
+        add(
+                properties,
+                PropertyKeys.BORN_HOST,
+                plain(system.getBornHost().isEmpty() ? sender : system.getBornHost(), Code.BAD_REQUEST, "born host"));
+        if (!system.getTraceContext().isEmpty()) {
+            add(properties, PropertyKeys.TRACE_CONTEXT, plain(system.getTraceContext(), Code.BAD_REQUEST, "trace context"));
+        }
+        addOfType(type, message, properties);
+        return new SentMessage(
+                system.getMessageId(),
+                type,
+                system.getMessageGroup(),
+                system.hasBornTimestamp() ? Times.millis(system.getBornTimestamp()) : System.currentTimeMillis(),
+                bounded(properties.toString(), message),
+                message.getBody(),
+                system.getBodyEncoding() == Encoding.GZIP);
+    }
+
+    /** The message with its body unpacked. */
+    public SentMessage withPlainBody(ByteString plain) {
+        requireBody(plain, Integer.MAX_VALUE);
+        return new SentMessage(id, type, group, bornMillis, properties, plain, false);
+    }
+
+    /** What the message has decides, because SDKs may leave the type out. */
+    private static MessageType type(SystemProperties system) {
+        MessageType named = system.getMessageType();
+        if (named == MessageType.LITE || named == MessageType.PRIORITY || system.hasPriority() || !system.getLiteTopic().isEmpty()) {
+            throw new Refusal(
+                    Code.NOT_IMPLEMENTED,
+                    "ApogeeMQ has no lite topics and no priorities: send the message without them");
+        }
+        boolean isFifo = !system.getMessageGroup().isEmpty();
+        boolean isDelayed = system.hasDeliveryTimestamp();
+        boolean isTransactional = named == MessageType.TRANSACTION;
+        if ((isFifo && isDelayed) || (isTransactional && (isFifo || isDelayed))) {
+            throw new Refusal(
+                    Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
+                    "a message has only one of a message group, a delivery time and a transaction");
+        }
+        if ((named == MessageType.FIFO && !isFifo) || (named == MessageType.DELAY && !isDelayed)) {
+            throw new Refusal(
+                    Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
+                    "a message of type " + named + " needs a " + (named == MessageType.FIFO ? "message group" : "delivery time"));
+        }
+        if (isFifo || isDelayed) {
+            return isFifo ? MessageType.FIFO : MessageType.DELAY;
+        }
+        return isTransactional ? MessageType.TRANSACTION : MessageType.NORMAL;
+    }
+
+    private static void requireBody(ByteString body, int maxBytes) {
+        if (body.isEmpty()) {
+            throw new Refusal(Code.MESSAGE_BODY_EMPTY, "the message has no body: send at least one byte");
+        }
+        if (body.size() > maxBytes) {
+            throw new Refusal(
+                    Code.MESSAGE_BODY_TOO_LARGE,
+                    "the body has " + body.size() + " bytes, at most " + maxBytes
+                            + " are allowed: send less, or raise maxMessageSize");
+        }
+    }
+
+    private static String id(SystemProperties system) {
+        String id = system.getMessageId();
+        // Recall handles and the index of keys separate ids by spaces.
+        if (id.isEmpty() || id.length() > MAX_ID_CHARS || id.indexOf(' ') >= 0) {
+            throw new Refusal(
+                    Code.ILLEGAL_MESSAGE_ID,
+                    "message id " + Refusal.quoted(id) + " must have 1 to " + MAX_ID_CHARS + " characters, and no space");
+        }
+        return plain(id, Code.ILLEGAL_MESSAGE_ID, "message id");
+    }
+
+    private static void addUserProperties(Map<String, String> user, StringBuilder properties) {
+        if (user.size() > MAX_USER_PROPERTIES) {
+            throw new Refusal(
+                    Code.MESSAGE_PROPERTIES_TOO_LARGE,
+                    "the message has " + user.size() + " properties, at most " + MAX_USER_PROPERTIES + " are allowed");
+        }
+        for (Map.Entry<String, String> property : user.entrySet()) {
+            String name = plain(property.getKey(), Code.ILLEGAL_MESSAGE_PROPERTY_KEY, "property name");
+            if (PropertyKeys.isReserved(name)) {
+                throw new Refusal(
+                        Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
+                        "property name " + Refusal.quoted(name) + " is reserved for the broker: use another one");
+            }
+            String value = property.getValue();
+            if (value.isEmpty() || hasControlCharacter(value)) {
+                throw new Refusal(
+                        Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
+                        "the value of property " + Refusal.quoted(name)
+                                + " is empty or has a control character: leave it out, or encode it");
+            }
+            add(properties, name, value);
+        }
+    }
+
+    private static void addTagAndKeys(SystemProperties system, StringBuilder properties) {
+        String tag = system.getTag();
+        if (tag.indexOf('|') >= 0) {
+            throw new Refusal(
+                    Code.ILLEGAL_MESSAGE_TAG,
+                    "tag " + Refusal.quoted(tag) + " must not contain '|', which separates tags in filters");
+        }
+        if (!tag.isEmpty()) {
+            add(properties, PropertyKeys.TAGS, plain(tag, Code.ILLEGAL_MESSAGE_TAG, "tag"));
+        }
+        if (system.getKeysCount() > 0) {
+            system.getKeysList().forEach(key -> plain(key, Code.ILLEGAL_MESSAGE_KEY, "key"));
+            add(properties, PropertyKeys.KEYS, String.join(" ", system.getKeysList()));
+        }
+    }
+
+    private static void addOfType(MessageType type, Message message, StringBuilder properties) {
+        SystemProperties system = message.getSystemProperties();
+        if (type == MessageType.FIFO) {
+            String group = plain(system.getMessageGroup(), Code.ILLEGAL_MESSAGE_GROUP, "message group");
+            if (group.getBytes(UTF_8).length > MAX_GROUP_BYTES) {
+                throw new Refusal(
+                        Code.ILLEGAL_MESSAGE_GROUP,
+                        "message group " + Refusal.quoted(group) + " has more than " + MAX_GROUP_BYTES + " bytes");
+            }
+            add(properties, PropertyKeys.SHARDING_KEY, group);
+        } else if (type == MessageType.DELAY) {
+            add(properties, PropertyKeys.TIMER_DELIVER_MS, Long.toString(Times.millis(system.getDeliveryTimestamp())));
+        } else if (type == MessageType.TRANSACTION) {
+            add(properties, PropertyKeys.TRANSACTION_PREPARED, "true");
+            add(properties, PropertyKeys.PRODUCER_GROUP, message.getTopic().getName());
+            if (system.hasOrphanedTransactionRecoveryDuration()) {
+                add(properties, PropertyKeys.CHECK_IMMUNITY_TIME_IN_SECONDS, Long.toString(recoverySeconds(system)));
+            }
+        }
+    }
+
+    private static long recoverySeconds(SystemProperties system) {
+        long seconds = system.getOrphanedTransactionRecoveryDuration().getSeconds();
+        if (seconds < 0 || seconds > MAX_RECOVERY_SECONDS) {
+            throw new Refusal(
+                    Code.BAD_REQUEST,
+                    "the time before a transaction is checked is " + seconds + " s: use 0 to " + MAX_RECOVERY_SECONDS);
+        }
+        return seconds;
+    }
+
+    /** The limit is on what the application has set, as in Apache's proxy. */
+    private static String bounded(String properties, Message message) {
+        if (3L * properties.length() <= MAX_PROPERTY_BYTES) {
+            return properties;
+        }
+        SystemProperties system = message.getSystemProperties();
+        long bytes = system.getTagBytes().size();
+        for (String key : system.getKeysList()) {
+            bytes += key.getBytes(UTF_8).length;
+        }
+        for (Map.Entry<String, String> property : message.getUserPropertiesMap().entrySet()) {
+            bytes += (property.getKey() + property.getValue()).getBytes(UTF_8).length;
+        }
+        if (bytes > MAX_PROPERTY_BYTES || properties.getBytes(UTF_8).length > MessageProperties.MAX_BYTES) {
+            throw new Refusal(
+                    Code.MESSAGE_PROPERTIES_TOO_LARGE,
+                    "properties, tag and keys have more than " + MAX_PROPERTY_BYTES + " bytes: move some into the body");
+        }
+        return properties;
+    }
+
+    /** Control characters separate the stored properties, so one in a text could add any other. */
+    private static String plain(String text, Code code, String what) {
+        if (text.isBlank() || hasControlCharacter(text)) {
+            throw new Refusal(code, what + ' ' + Refusal.quoted(text) + " is blank or has a control character");
+        }
+        return text;
+    }
+
+    private static boolean hasControlCharacter(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < ' ' || text.charAt(i) == 0x7F) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static void add(StringBuilder properties, String name, String value) {
+        properties.append(name).append(MessageProperties.NAME_END).append(value).append(MessageProperties.VALUE_END);
+    }
+}

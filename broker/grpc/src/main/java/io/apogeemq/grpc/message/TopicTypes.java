@@ -1,0 +1,24 @@
+package io.apogeemq.grpc.message;
+
+import java.util.List;
+import apache.rocketmq.v2.MessageType;
+import io.apogeemq.common.topic.TopicConfig;
+
+/** The kinds of messages that a topic takes, by its attribute {@code message.type}. */
+public final class TopicTypes {
+    private static final List<MessageType> ALL =
+            List.of(MessageType.NORMAL, MessageType.FIFO, MessageType.DELAY, MessageType.TRANSACTION);
+
+    private TopicTypes() {}
+
+    /** All of them unless the attribute names one. */
+    public static List<MessageType> acceptedBy(TopicConfig topic) {
+        String named = topic.attributes().get(TopicConfig.ATTRIBUTE_MESSAGE_TYPE);
+        for (MessageType type : ALL) {
+            if (type.name().equalsIgnoreCase(named)) {
+                return List.of(type);
+            }
+        }
+        return ALL;
+    }
+}

@@ -1,0 +1,108 @@
+package io.apogeemq.grpc.port;
+
+import io.apogeemq.remoting.server.PortUnavailable;
+import java.util.concurrent.atomic.AtomicInteger;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.apogeemq.remoting.transport.Channels;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.server.ConnectionLimit;
+import java.util.function.Consumer;
+import java.time.Duration;
+import io.apogeemq.remoting.transport.EventLoops;
+import java.net.InetSocketAddress;
+import io.apogeemq.common.concurrent.LogThrottle;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Accepts connections, within a limit, and passes them on.
+ *
+ * <p>Threads: opened and closed by one thread; accepts on an io thread.
+ */
+public final class GrpcPort implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(GrpcPort.class);
+
+    /** Heap of an idle connection with one client, and of its connection to a master. */
+    private static final int CONNECTION_BYTES = 32 * 1024;
+
+    private final EventLoops loops;
+    private final Channel listening;
+    private final int maxOfProcess = ConnectionLimit.ofThisProcess();
+    private final long maxOwn = Runtime.getRuntime().maxMemory() / 2 / CONNECTION_BYTES;
+    private final AtomicInteger own = new AtomicInteger();
+    private final LogThrottle rejections = new LogThrottle(Duration.ofMinutes(1), Clock.SYSTEM);
+    private volatile Consumer<Channel> receiver; // null until connections are accepted
+
+    /** @throws PortUnavailable if the address can't be bound */
+    public GrpcPort(EventLoops loops, InetSocketAddress address) {
+        this.loops = loops;
+        ChannelFuture bound =
+                Channels.listener(loops)
+                        .option(ChannelOption.AUTO_READ, false)
+                        .handler(new Acceptor())
+                        .childHandler(new ChannelInboundHandlerAdapter()) // never reached
+                        .bind(address)
+                        .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new PortUnavailable(address.getHostString(), address.getPort(), "grpcServerPort", bound.cause());
+        }
+        this.listening = bound.channel();
+    }
+
+    public InetSocketAddress address() {
+        return (InetSocketAddress) listening.localAddress();
+    }
+
+    /** @param next gets each channel before it is registered with an io thread */
+    public void accept(Consumer<Channel> next) {
+        receiver = next;
+        listening.config().setAutoRead(true);
+    }
+
+    /** Stops listening; accepted connections stay open. */
+    @Override
+    public void close() {
+        listening.close().awaitUninterruptibly();
+    }
+
+    private boolean admit(Channel accepted) {
+        boolean hasRoom = own.incrementAndGet() <= maxOwn;
+        hasRoom &= loops.accepted().incrementAndGet() <= maxOfProcess;
+        if (hasRoom && accepted.remoteAddress() != null) { // else the peer has gone already
+            accepted.closeFuture().addListener(closed -> countClosed());
+            return true;
+        }
+        countClosed();
+        long suppressed = hasRoom ? LogThrottle.SUPPRESSED : rejections.pass();
+        if (suppressed != LogThrottle.SUPPRESSED) {
+            log.warn(
+                    "connection limit reached, rejecting gRPC connections; raise -Xmx and ulimit -n for more"
+                            + " peer={} limit={} suppressed={}",
+                    accepted.remoteAddress(),
+                    Math.min(maxOwn, maxOfProcess),
+                    suppressed);
+        }
+        return false;
+    }
+
+    private void countClosed() {
+        own.decrementAndGet();
+        loops.accepted().decrementAndGet();
+    }
+
+    private final class Acceptor extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            Channel accepted = (Channel) message;
+            if (admit(accepted)) {
+                receiver.accept(accepted);
+            } else {
+                accepted.unsafe().closeForcibly();
+            }
+        }
+    }
+}

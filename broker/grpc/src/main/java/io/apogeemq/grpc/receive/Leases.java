@@ -1,0 +1,84 @@
+package io.apogeemq.grpc.receive;
+
+import io.apogeemq.remoting.protocol.pop.AckMessageRequestHeader;
+import com.google.protobuf.ByteString;
+import io.apogeemq.grpc.call.Call;
+import io.apogeemq.remoting.protocol.pop.ChangeInvisibleTimeRequestHeader;
+import io.apogeemq.remoting.protocol.pop.ChangeInvisibleTimeResponseHeader;
+import apache.rocketmq.v2.Code;
+import java.util.concurrent.CompletableFuture;
+import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
+import io.apogeemq.grpc.cluster.Destination;
+import java.time.Duration;
+import java.util.function.Function;
+import io.apogeemq.remoting.protocol.pop.Receipt;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.grpc.call.Request;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.grpc.cluster.Target;
+
+/** The requests about the leases that a group has in a topic. Each goes to the master that its receipt names. */
+record Leases(Call call, String group, String topic) {
+    private static final int TO_DEAD_LETTERS = -1;
+
+    CompletableFuture<Void> ack(Receipt receipt) {
+        var header = AckMessageRequestHeader.of(group, topic, receipt, true);
+        return send(receipt, Request.repeatable(RequestCode.ACK_MESSAGE, header), answer -> null);
+    }
+
+    /**
+     * Keeps a message invisible for so long from now, and returns its new receipt.
+     *
+     * @param isGivenBack whether it then comes again as if it had not been delivered
+     */
+    CompletableFuture<Receipt> change(Receipt receipt, long invisibleMillis, boolean isGivenBack) {
+        var header =
+                new ChangeInvisibleTimeRequestHeader(
+                        group,
+                        receipt.mark().storedTopic(group, topic),
+                        receipt.queueId(),
+                        receipt.text(),
+                        receipt.queueOffset(),
+                        invisibleMillis,
+                        isGivenBack);
+        return send(
+                receipt,
+                Request.repeatable(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, header),
+                answer -> receipt.after(ChangeInvisibleTimeResponseHeader.read(answer.fields())));
+    }
+
+    /**
+     * Returns a message that no application has seen. If that fails, it comes again when its lease ends.
+     * The client may have left, so this takes the connection of the pop or none.
+     */
+    void giveBack(Target master, Receipt receipt) {
+        var header = ChangeInvisibleTimeRequestHeader.givingBack(group, topic, receipt);
+        call.ask(master.address(), Request.repeatable(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, header), answer -> null);
+    }
+
+    /** Copies a message to the group's dead letters, and then acknowledges it. */
+    CompletableFuture<Void> deadLetter(ReceiptHandle handle, String messageId) {
+        var header =
+                new ConsumerSendMsgBackRequestHeader(
+                        handle.physicalOffset(), group, TO_DEAD_LETTERS, messageId, topic, false, -1);
+        Receipt receipt = handle.receipt();
+        // The change refuses a receipt that holds no message, which a copy would not.
+        return change(receipt, Duration.ofMinutes(1).toMillis(), false)
+                .thenCompose(
+                        held ->
+                                send(held, Request.once(RequestCode.CONSUMER_SEND_MSG_BACK, header, ByteString.EMPTY), answer -> held))
+                .thenCompose(this::ack);
+    }
+
+    private <T> CompletableFuture<T> send(Receipt receipt, Request request, Function<RemotingCommand, T> read) {
+        return call.forward(
+                topic,
+                Destination.masterOf(receipt.brokerName(), Code.INVALID_RECEIPT_HANDLE),
+                target -> request,
+                (target, answer) -> {
+                    Statuses.requireSuccess(answer, Code.INVALID_RECEIPT_HANDLE);
+                    return read.apply(answer);
+                });
+    }
+}

@@ -1,0 +1,95 @@
+package io.apogeemq.grpc.receive;
+
+import com.google.protobuf.ByteString;
+import apache.rocketmq.v2.Code;
+import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.grpc.status.Names;
+import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
+import io.apogeemq.common.message.PropertyKeys;
+import apache.rocketmq.v2.ReceiveMessageRequest;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.grpc.call.Request;
+import io.apogeemq.remoting.code.RequestCode;
+import apache.rocketmq.v2.Resource;
+import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
+import io.apogeemq.grpc.group.Subscriptions;
+import io.apogeemq.grpc.message.Times;
+
+/**
+ * A ReceiveMessage request that has passed the checks.
+ *
+ * @param isHeld whether the master renews the lease while the client is connected
+ * @param waitMillis as the client asks; the call's deadline may come first
+ */
+record Pop(
+        String group,
+        Resource topic,
+        String brokerName,
+        SubscriptionData filter,
+        int maxMessages,
+        long invisibleMillis,
+        boolean isHeld,
+        long waitMillis,
+        String attemptId) {
+
+    private static final long HELD_MILLIS = 60_000;
+    private static final long USUAL_WAIT_MILLIS = 20_000;
+    private static final long MAX_WAIT_MILLIS = 60_000;
+    private static final int MAX_ATTEMPT_ID_CHARS = 128;
+
+    /** For the master's answer and the messages to reach the client before its deadline. */
+    private static final long MARGIN_MILLIS = 400;
+
+    /** Messages that come after the call has ended are still given back. */
+    private static final long GRACE_MILLIS = 3000;
+
+    /** @throws Refusal with the code of the part that is wrong */
+    static Pop of(ReceiveMessageRequest request) {
+        Resource topic = request.getMessageQueue().getTopic();
+        long waitMillis = request.hasLongPollingTimeout() ? Times.millis(request.getLongPollingTimeout()) : USUAL_WAIT_MILLIS;
+        if (waitMillis < 0) {
+            throw new Refusal(Code.ILLEGAL_POLLING_TIME, "the time to wait is " + waitMillis + " ms: use 0 or more");
+        }
+        if (request.getBatchSize() < 1) {
+            throw new Refusal(Code.BAD_REQUEST, "the batch size is " + request.getBatchSize() + ": ask for 1 or more");
+        }
+        if (request.getAttemptId().length() > MAX_ATTEMPT_ID_CHARS) {
+            throw new Refusal(Code.BAD_REQUEST, "the attempt id has more than " + MAX_ATTEMPT_ID_CHARS + " characters");
+        }
+        return new Pop(
+                Names.group(request.getGroup()),
+                Names.echo(topic),
+                request.getMessageQueue().getBroker().getName(),
+                Subscriptions.of(Names.topic(topic), request.getFilterExpression()),
+                Math.min(request.getBatchSize(), PopMessageRequestHeader.MAX_MESSAGES),
+                request.getAutoRenew() ? HELD_MILLIS : Settlements.invisibleMillis(request.getInvisibleDuration(), 1),
+                request.getAutoRenew(),
+                Math.min(waitMillis, MAX_WAIT_MILLIS),
+                request.getAttemptId());
+    }
+
+    /** The request for the master, whose wait ends in time for the call. */
+    Request request(boolean isOrderly, long waitLeftMillis, long callLeftMillis) {
+        var header =
+                new PopMessageRequestHeader(
+                        group,
+                        topic.getName(),
+                        PopMessageRequestHeader.ANY_QUEUE,
+                        maxMessages,
+                        invisibleMillis,
+                        Math.max(0, Math.min(waitLeftMillis, callLeftMillis - MARGIN_MILLIS)),
+                        System.currentTimeMillis(),
+                        PopMessageRequestHeader.FROM_LAST,
+                        filter.expressionType(),
+                        filter.subString(),
+                        isOrderly,
+                        attemptId,
+                        isHeld);
+        return new Request(RequestCode.POP_MESSAGE, header, ByteString.EMPTY, true, GRACE_MILLIS);
+    }
+
+    /** Masters compare only the hashes of tags, and SDKs don't filter again. */
+    boolean wants(MessageExt message) {
+        return filter.tagsSet().isEmpty() || filter.tagsSet().contains(message.properties().getOr(PropertyKeys.TAGS, ""));
+    }
+}

@@ -1,0 +1,260 @@
+package io.apogeemq.grpc.receive;
+
+import java.util.ArrayList;
+import com.google.protobuf.ByteString;
+import io.apogeemq.grpc.call.Call;
+import apache.rocketmq.v2.Code;
+import java.util.concurrent.CompletableFuture;
+import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
+import io.apogeemq.grpc.message.DeliveredMessages;
+import io.apogeemq.grpc.cluster.Destination;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import io.apogeemq.grpc.group.Groups;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.apogeemq.remoting.protocol.pop.PoppedMessage;
+import apache.rocketmq.v2.ReceiveMessageRequest;
+import apache.rocketmq.v2.ReceiveMessageResponse;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.grpc.call.Responses;
+import apache.rocketmq.v2.Status;
+import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.grpc.call.StreamHandler;
+import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
+import io.apogeemq.grpc.group.Subscriptions;
+import apache.rocketmq.v2.SystemProperties;
+import io.apogeemq.grpc.cluster.Target;
+import java.util.concurrent.TimeUnit;
+import io.apogeemq.grpc.message.Times;
+
+/**
+ * One ReceiveMessage call: pops at a master, then sends the status, the messages and the time of delivery.
+ *
+ * <p>Messages are unpacked and sent only as fast as the client reads. SDKs pass none of them on before the
+ * stream has ended, so if it does not end well, all go back to the master without counting as an attempt.
+ */
+public final class Receive implements StreamHandler<ReceiveMessageRequest> {
+    private static final Logger log = LoggerFactory.getLogger(Receive.class);
+
+    /** A client that reads nothing for so long loses the messages. */
+    private static final Duration STALL = Duration.ofSeconds(30);
+
+    private static final Duration CLEAN_UP = Duration.ofSeconds(5);
+    private static final ReceiveMessageResponse FOUND = status(Statuses.OK);
+    private static final Refusal NOTHING = new Refusal(Code.MESSAGE_NOT_FOUND, "no new message");
+
+    private final Call call;
+    private final Responses<ReceiveMessageResponse> out;
+    private final int maxMessageBytes;
+    private final Runnable endWait = this::endWait;
+    private final List<PoppedMessage> leased = new ArrayList<>(); // in the order of delivery
+    private Pop pop;
+    private Target master; // null, as the next two, until there are messages
+    private DeliveredMessages translation;
+    private Future<?> stallCheck;
+    private int sent; // of the leased ones
+    private int unpackedBytes; // of the last one that was sent
+    private boolean isUnpacking;
+
+    public Receive(Call call, Responses<ReceiveMessageResponse> out, int maxMessageBytes) {
+        this.call = call;
+        this.out = out;
+        this.maxMessageBytes = maxMessageBytes;
+    }
+
+    public static ReceiveMessageResponse status(Status status) {
+        return ReceiveMessageResponse.newBuilder().setStatus(status).build();
+    }
+
+    @Override
+    public void onRequest(ReceiveMessageRequest request) {
+        pop = Pop.of(request);
+        String topic = pop.topic().getName();
+        long waitEndNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pop.waitMillis());
+        call.client().addWaiting(endWait);
+        Groups.recent(call, pop.group(), topic)
+                .thenCompose(
+                        group ->
+                                call.forward(
+                                        topic,
+                                        Destination.masterOf(pop.brokerName(), Code.NOT_FOUND),
+                                        target ->
+                                                pop.request(
+                                                        group.consumeMessageOrderly(),
+                                                        TimeUnit.NANOSECONDS.toMillis(waitEndNanos - System.nanoTime()),
+                                                        call.millisLeft()),
+                                        this::popped))
+                .whenComplete(
+                        (done, failure) -> {
+                            call.client().removeWaiting(endWait);
+                            if (failure != null) {
+                                abort(failure);
+                            }
+                        });
+    }
+
+    private void endWait() {
+        out.refuse(NOTHING);
+    }
+
+    private Void popped(Target from, RemotingCommand answer) {
+        if (answer.code() == ResponseCode.POLLING_TIMEOUT || answer.code() == ResponseCode.PULL_NOT_FOUND) {
+            subscribe();
+            throw NOTHING;
+        }
+        Statuses.requireSuccess(answer);
+        master = from;
+        for (PoppedMessage popped : PoppedMessage.allOf(answer, from.brokerName())) {
+            if (pop.wants(popped.message())) {
+                leased.add(popped);
+            } else {
+                leases().ack(popped.receipt());
+            }
+        }
+        if (leased.isEmpty() || call.isOver()) {
+            throw NOTHING;
+        }
+        subscribe();
+        call.charge().add(answer.body().readableBytes());
+        translation = new DeliveredMessages();
+        out.send(FOUND);
+        sendWhileReady();
+        watchProgress();
+        return null;
+    }
+
+    /** For heartbeats, if the client's settings went to another gateway. The master has accepted it by now. */
+    private void subscribe() {
+        List<SubscriptionData> known =
+                call.client().consuming().map(ConsumerData::subscriptionDataSet).orElse(List.of());
+        if (known.stream().noneMatch(it -> it.topic().equals(pop.filter().topic()))) {
+            List<SubscriptionData> all = new ArrayList<>(known);
+            all.add(pop.filter());
+            call.client().consume(Subscriptions.consumer(pop.group(), all));
+        }
+    }
+
+    @Override
+    public void onReady() {
+        if (translation != null) {
+            sendWhileReady();
+        }
+    }
+
+    private void sendWhileReady() {
+        while (sent < leased.size() && !isUnpacking && out.isReady()) {
+            call.charge().remove(unpackedBytes);
+            unpackedBytes = 0;
+            CompletableFuture<ByteString> body =
+                    DeliveredMessages.plainBody(call.client(), leased.get(sent).message(), maxMessageBytes);
+            boolean isLater = !body.isDone();
+            isUnpacking = isLater;
+            body.whenComplete(
+                    (plain, failure) -> {
+                        isUnpacking = false;
+                        sendNext(plain, failure);
+                        if (isLater) {
+                            sendWhileReady();
+                        }
+                    });
+        }
+        if (sent == leased.size()) {
+            out.send(
+                    ReceiveMessageResponse.newBuilder()
+                            .setDeliveryTimestamp(Times.timestamp(System.currentTimeMillis()))
+                            .build());
+            out.complete();
+        }
+    }
+
+    private void sendNext(ByteString plain, Throwable failure) {
+        if (sent >= leased.size()) {
+            return; // given back meanwhile
+        }
+        PoppedMessage next = leased.get(sent);
+        try {
+            if (failure != null) {
+                throw Statuses.refusal(failure);
+            }
+            if (next.message().isCompressed()) {
+                call.charge().add(plain.size());
+                unpackedBytes = plain.size();
+            }
+            SystemProperties.Builder system =
+                    SystemProperties.newBuilder()
+                            .setReceiptHandle(ReceiptHandle.of(next).text())
+                            .setInvisibleDuration(Times.duration(pop.invisibleMillis()));
+            out.send(
+                    ReceiveMessageResponse.newBuilder()
+                            .setMessage(translation.of(next.message(), plain, pop.topic(), system))
+                            .build());
+            sent++;
+        } catch (RuntimeException e) {
+            Refusal refusal = Statuses.refusal(e);
+            if (refusal.code() == Code.TOO_MANY_REQUESTS) {
+                giveBackFrom(sent);
+            } else {
+                deadLetter(leased.remove(sent), refusal);
+            }
+        }
+    }
+
+    /** No SDK could read it, and it must not hold up the others. */
+    private void deadLetter(PoppedMessage unreadable, Refusal reason) {
+        log.warn(
+                "a message can't be delivered over gRPC, and goes to the dead letters: {} group={} topic={} msgId={}",
+                reason.getMessage(),
+                pop.group(),
+                pop.topic().getName(),
+                unreadable.message().msgId());
+        leases().deadLetter(ReceiptHandle.of(unreadable), unreadable.message().msgId());
+    }
+
+    private void watchProgress() {
+        int sentBefore = sent;
+        stallCheck =
+                call.ioThread()
+                        .schedule(
+                                () -> {
+                                    if (sent > sentBefore || isUnpacking) {
+                                        watchProgress();
+                                    } else {
+                                        giveBackFrom(0);
+                                        out.fail(new Refusal(Code.REQUEST_TIMEOUT, "the client has read nothing for " + STALL.toSeconds() + " s"));
+                                    }
+                                },
+                                STALL.toMillis(),
+                                TimeUnit.MILLISECONDS);
+    }
+
+    private void abort(Throwable failure) {
+        giveBackFrom(0);
+        out.refuse(failure);
+    }
+
+    @Override
+    public void onEnd(boolean isDelivered) {
+        call.client().removeWaiting(endWait);
+        if (stallCheck != null) {
+            stallCheck.cancel(false);
+        }
+        if (!isDelivered) {
+            giveBackFrom(0);
+        }
+    }
+
+    private void giveBackFrom(int index) {
+        List<PoppedMessage> unwanted = leased.subList(index, leased.size());
+        unwanted.forEach(popped -> leases().giveBack(master, popped.receipt()));
+        unwanted.clear();
+        sent = Math.min(sent, index);
+    }
+
+    private Leases leases() {
+        return new Leases(call.aside(CLEAN_UP), pop.group(), pop.topic().getName());
+    }
+}

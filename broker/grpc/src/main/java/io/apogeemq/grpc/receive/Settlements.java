@@ -1,0 +1,118 @@
+package io.apogeemq.grpc.receive;
+
+import apache.rocketmq.v2.AckMessageEntry;
+import apache.rocketmq.v2.AckMessageRequest;
+import apache.rocketmq.v2.AckMessageResponse;
+import apache.rocketmq.v2.AckMessageResultEntry;
+import java.util.ArrayList;
+import io.apogeemq.grpc.call.Call;
+import apache.rocketmq.v2.ChangeInvisibleDurationRequest;
+import apache.rocketmq.v2.ChangeInvisibleDurationResponse;
+import apache.rocketmq.v2.Code;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueRequest;
+import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueResponse;
+import io.apogeemq.grpc.call.Futures;
+import java.util.List;
+import io.apogeemq.grpc.status.Names;
+import io.apogeemq.remoting.protocol.pop.Receipt;
+import io.apogeemq.grpc.status.Refusal;
+import apache.rocketmq.v2.Status;
+import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.grpc.message.Times;
+
+/** What a consumer says about a message that it has received: done, later, or never. */
+public final class Settlements {
+    static final Duration MAX_INVISIBLE = Duration.ofHours(12);
+
+    private static final int MAX_ENTRIES = 1024;
+    private static final int BYTES_OF_AN_ENTRY = 1024;
+
+    private Settlements() {}
+
+    /** Handles AckMessage. */
+    public static CompletableFuture<AckMessageResponse> ack(Call call, AckMessageRequest request) {
+        var leases = new Leases(call, Names.group(request.getGroup()), Names.topic(request.getTopic()));
+        int count = request.getEntriesCount();
+        if (count == 0 || count > MAX_ENTRIES) {
+            throw new Refusal(
+                    Code.BAD_REQUEST,
+                    "the request has " + count + " entries: acknowledge 1 to " + MAX_ENTRIES + " at once");
+        }
+        call.charge().add((long) count * BYTES_OF_AN_ENTRY);
+        List<CompletableFuture<Status>> statuses = new ArrayList<>(count);
+        for (AckMessageEntry entry : request.getEntriesList()) {
+            statuses.add(ack(leases, entry));
+        }
+        return Futures.all(statuses).thenApply(all -> response(request, all));
+    }
+
+    private static CompletableFuture<Status> ack(Leases leases, AckMessageEntry entry) {
+        try {
+            return leases.ack(ReceiptHandle.parse(entry.getReceiptHandle()).receipt())
+                    .handle((done, failure) -> failure == null ? Statuses.OK : Statuses.refusal(failure).status());
+        } catch (Refusal e) {
+            return CompletableFuture.completedFuture(e.status());
+        }
+    }
+
+    private static AckMessageResponse response(AckMessageRequest request, List<Status> statuses) {
+        AckMessageResponse.Builder response = AckMessageResponse.newBuilder().setStatus(Statuses.ofAll(statuses));
+        for (int i = 0; i < statuses.size(); i++) {
+            response.addEntries(
+                    AckMessageResultEntry.newBuilder()
+                            .setMessageId(request.getEntries(i).getMessageId())
+                            .setReceiptHandle(request.getEntries(i).getReceiptHandle())
+                            .setStatus(statuses.get(i))
+                            .build());
+        }
+        return response.build();
+    }
+
+    /** Handles ChangeInvisibleDuration, which is also how a push consumer retries. */
+    public static CompletableFuture<ChangeInvisibleDurationResponse> change(
+            Call call, ChangeInvisibleDurationRequest request) {
+        var leases = new Leases(call, Names.group(request.getGroup()), Names.topic(request.getTopic()));
+        ReceiptHandle handle = ReceiptHandle.parse(request.getReceiptHandle());
+        ChangeInvisibleDurationResponse.Builder response = ChangeInvisibleDurationResponse.newBuilder();
+        CompletableFuture<Receipt> changed;
+        try {
+            changed = leases.change(handle.receipt(), invisibleMillis(request.getInvisibleDuration(), 0), request.getSuspend());
+        } catch (Refusal e) {
+            changed = CompletableFuture.failedFuture(e);
+        }
+        // Java's SDK keeps the handle of the response whatever its status is.
+        return changed.handle(
+                (receipt, failure) ->
+                        failure == null
+                                ? response.setStatus(Statuses.OK)
+                                        .setReceiptHandle(new ReceiptHandle(receipt, handle.physicalOffset()).text())
+                                        .build()
+                                : response.setStatus(Statuses.refusal(failure).status())
+                                        .setReceiptHandle(request.getReceiptHandle())
+                                        .build());
+    }
+
+    /** Handles ForwardMessageToDeadLetterQueue. */
+    public static CompletableFuture<ForwardMessageToDeadLetterQueueResponse> deadLetter(
+            Call call, ForwardMessageToDeadLetterQueueRequest request) {
+        return new Leases(call, Names.group(request.getGroup()), Names.topic(request.getTopic()))
+                .deadLetter(ReceiptHandle.parse(request.getReceiptHandle()), request.getMessageId())
+                .handle(
+                        (done, failure) ->
+                                ForwardMessageToDeadLetterQueueResponse.newBuilder()
+                                        .setStatus(failure == null ? Statuses.OK : Statuses.refusal(failure).status())
+                                        .build());
+    }
+
+    static long invisibleMillis(com.google.protobuf.Duration asked, long minMillis) {
+        long millis = Times.millis(asked);
+        if (millis < minMillis || millis > MAX_INVISIBLE.toMillis()) {
+            throw new Refusal(
+                    Code.ILLEGAL_INVISIBLE_TIME,
+                    "the invisible time is " + millis + " ms: use " + minMillis + " ms to " + MAX_INVISIBLE.toHours() + " hours");
+        }
+        return millis;
+    }
+}

@@ -1,0 +1,119 @@
+package io.apogeemq.grpc.route;
+
+import apache.rocketmq.v2.Broker;
+import io.apogeemq.grpc.call.Call;
+import apache.rocketmq.v2.Code;
+import java.util.concurrent.CompletableFuture;
+import apache.rocketmq.v2.Endpoints;
+import io.apogeemq.grpc.group.Groups;
+import apache.rocketmq.v2.MessageQueue;
+import io.apogeemq.grpc.status.Names;
+import apache.rocketmq.v2.QueryAssignmentRequest;
+import apache.rocketmq.v2.QueryAssignmentResponse;
+import apache.rocketmq.v2.QueryRouteRequest;
+import apache.rocketmq.v2.QueryRouteResponse;
+import io.apogeemq.grpc.status.Refusal;
+import apache.rocketmq.v2.Resource;
+import io.apogeemq.grpc.cluster.Route;
+import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.grpc.message.TopicTypes;
+import io.apogeemq.grpc.cluster.Route.Holder;
+import apache.rocketmq.v2.Permission;
+
+/**
+ * Tells clients the queues of a topic. Every broker has the endpoints of the request, so a client stays
+ * with the address that works for it, be that a load balancer or a mapped port.
+ */
+public final class RouteQueries {
+    private static final int ANY_QUEUE = -1;
+
+    private RouteQueries() {}
+
+    /** Handles QueryRoute. */
+    public static CompletableFuture<QueryRouteResponse> route(Call call, QueryRouteRequest request) {
+        String topic = Names.topic(request.getTopic());
+        Endpoints endpoints = checked(request.getEndpoints());
+        return call.freshTopic(topic)
+                .thenCompose(
+                        config ->
+                                call.freshRoute(topic)
+                                        .thenApply(route -> route(route, config, request.getTopic(), endpoints)));
+    }
+
+    private static QueryRouteResponse route(Route route, TopicConfig config, Resource topic, Endpoints endpoints) {
+        if (route.isAbsent()) {
+            throw new Refusal(Code.TOPIC_NOT_FOUND, "topic '" + route.topic() + "' has just been deleted");
+        }
+        QueryRouteResponse.Builder response = QueryRouteResponse.newBuilder().setStatus(Statuses.OK);
+        for (Holder holder : route.offered()) {
+            MessageQueue.Builder queue =
+                    queue(topic, holder, endpoints).addAllAcceptMessageTypes(TopicTypes.acceptedBy(config));
+            // One queue without permissions, since SDKs take an empty route for a missing topic.
+            int queues = Math.max(1, Math.max(holder.readQueues(), holder.writeQueues()));
+            for (int id = 0; id < queues; id++) {
+                response.addMessageQueues(queue.setId(id).setPermission(permission(holder, id)).build());
+            }
+        }
+        return response.build();
+    }
+
+    /**
+     * Handles QueryAssignment. Any member may pop any queue. An orderly group gets an assignment for each
+     * queue, because its SDK consumes the messages of one assignment one after the other.
+     */
+    public static CompletableFuture<QueryAssignmentResponse> assignment(Call call, QueryAssignmentRequest request) {
+        String topic = Names.topic(request.getTopic());
+        String group = Names.group(request.getGroup());
+        Endpoints endpoints = checked(request.getEndpoints());
+        return call.freshTopic(topic)
+                .thenCompose(allowed -> Groups.fresh(call, group, topic))
+                .thenCompose(
+                        config ->
+                                call.route(topic)
+                                        .thenApply(route -> assignment(route, config, request.getTopic(), endpoints)));
+    }
+
+    private static QueryAssignmentResponse assignment(
+            Route route, SubscriptionGroupConfig group, Resource topic, Endpoints endpoints) {
+        QueryAssignmentResponse.Builder response = QueryAssignmentResponse.newBuilder().setStatus(Statuses.OK);
+        boolean isOrderly = group.consumeMessageOrderly();
+        for (Holder holder : route.offered()) {
+            MessageQueue.Builder queue = queue(topic, holder, endpoints).setPermission(Permission.READ_WRITE);
+            int assignments = isOrderly ? holder.readQueues() : Math.min(1, holder.readQueues());
+            for (int id = 0; id < assignments; id++) {
+                response.addAssignmentsBuilder().setMessageQueue(queue.setId(isOrderly ? id : ANY_QUEUE).build());
+            }
+        }
+        if (response.getAssignmentsCount() == 0) {
+            throw new Refusal(
+                    Code.FORBIDDEN,
+                    "topic '" + route.topic() + "' has no readable queue: see the permission in 'mqadmin topicRoute'");
+        }
+        return response.build();
+    }
+
+    private static MessageQueue.Builder queue(Resource topic, Holder holder, Endpoints endpoints) {
+        return MessageQueue.newBuilder()
+                .setTopic(Names.echo(topic))
+                .setBroker(Broker.newBuilder().setName(holder.name()).setEndpoints(endpoints));
+    }
+
+    private static Permission permission(Holder holder, int queueId) {
+        if (queueId < holder.readQueues()) {
+            return queueId < holder.writeQueues() ? Permission.READ_WRITE : Permission.READ;
+        }
+        return queueId < holder.writeQueues() ? Permission.WRITE : Permission.NONE;
+    }
+
+    /** Each queue of the answer repeats them, so they must be short. */
+    private static Endpoints checked(Endpoints endpoints) {
+        if (endpoints.getAddressesCount() == 0 || endpoints.getSerializedSize() > 1024) {
+            throw new Refusal(
+                    Code.ILLEGAL_ACCESS_POINT,
+                    "the request must name the endpoints that the client dialled, in at most 1 KiB");
+        }
+        return endpoints;
+    }
+}

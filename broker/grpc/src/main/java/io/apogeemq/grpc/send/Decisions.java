@@ -1,0 +1,96 @@
+package io.apogeemq.grpc.send;
+
+import io.apogeemq.grpc.call.Call;
+import apache.rocketmq.v2.Code;
+import java.util.concurrent.CompletableFuture;
+import io.apogeemq.grpc.cluster.Destination;
+import apache.rocketmq.v2.EndTransactionRequest;
+import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
+import apache.rocketmq.v2.EndTransactionResponse;
+import io.apogeemq.grpc.status.Names;
+import io.apogeemq.remoting.protocol.send.RecallHandle;
+import apache.rocketmq.v2.RecallMessageRequest;
+import io.apogeemq.remoting.protocol.send.RecallMessageRequestHeader;
+import apache.rocketmq.v2.RecallMessageResponse;
+import io.apogeemq.remoting.protocol.send.RecallMessageResponseHeader;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.grpc.call.Request;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.grpc.status.Statuses;
+import apache.rocketmq.v2.TransactionSource;
+
+/** What a producer decides about a message that waits at a master: commit, rollback and recall. */
+public final class Decisions {
+    private Decisions() {}
+
+    /** Handles EndTransaction. */
+    public static CompletableFuture<EndTransactionResponse> endTransaction(Call call, EndTransactionRequest request) {
+        String topic = Names.topic(request.getTopic());
+        TransactionId id = TransactionId.parse(request.getTransactionId());
+        if (request.getMessageId().isEmpty()) { // the master checks with it that the offsets are still right
+            throw new Refusal(Code.ILLEGAL_MESSAGE_ID, "the end of a transaction needs the id of its message");
+        }
+        var header =
+                new EndTransactionRequestHeader(
+                        topic,
+                        topic, // as the producer group
+                        id.queueOffset(),
+                        id.physicalOffset(),
+                        switch (request.getResolution()) {
+                            case COMMIT -> EndTransactionRequestHeader.COMMIT;
+                            case ROLLBACK -> EndTransactionRequestHeader.ROLLBACK;
+                            case TRANSACTION_RESOLUTION_UNSPECIFIED, UNRECOGNIZED -> EndTransactionRequestHeader.UNKNOWN;
+                        },
+                        request.getSource() == TransactionSource.SOURCE_SERVER_CHECK,
+                        request.getMessageId(),
+                        request.getMessageId());
+        return call.forward(
+                topic,
+                Destination.masterOf(id.brokerName(), Code.INVALID_TRANSACTION_ID),
+                target -> Request.repeatable(RequestCode.END_TRANSACTION, header),
+                (target, answer) -> {
+                    if (isAboutAnotherMessage(answer)) {
+                        throw new Refusal(Code.INVALID_TRANSACTION_ID, answer.remark());
+                    }
+                    Statuses.requireSuccess(answer);
+                    return EndTransactionResponse.newBuilder().setStatus(Statuses.OK).build();
+                });
+    }
+
+    /** Brokers have no code for this, only RocketMQ's texts. */
+    private static boolean isAboutAnotherMessage(RemotingCommand answer) {
+        return answer.code() == ResponseCode.SYSTEM_ERROR
+                && (answer.remark().startsWith("Find prepared transaction message failed")
+                        || answer.remark().contains(" wrong"));
+    }
+
+    /** Handles RecallMessage. */
+    public static CompletableFuture<RecallMessageResponse> recall(Call call, RecallMessageRequest request) {
+        String topic = Names.topic(request.getTopic());
+        RecallHandle handle =
+                RecallHandle.parse(request.getRecallHandle())
+                        .filter(it -> it.topic().equals(topic))
+                        .orElseThrow(
+                                () ->
+                                        new Refusal(
+                                                Code.BAD_REQUEST,
+                                                Refusal.quoted(request.getRecallHandle())
+                                                        + " is no recall handle of topic '"
+                                                        + topic
+                                                        + "': pass on the one from the send"));
+        var header = new RecallMessageRequestHeader(topic, topic, request.getRecallHandle());
+        return call.forward(
+                topic,
+                Destination.masterOf(handle.brokerName(), Code.BAD_REQUEST),
+                target -> Request.repeatable(RequestCode.RECALL_MESSAGE, header),
+                (target, answer) -> {
+                    Statuses.requireSuccess(answer);
+                    return RecallMessageResponse.newBuilder()
+                            .setStatus(Statuses.OK)
+                            .setMessageId(RecallMessageResponseHeader.read(answer.fields()).msgId())
+                            .build();
+                });
+    }
+}

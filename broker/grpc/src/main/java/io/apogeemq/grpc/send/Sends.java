@@ -1,0 +1,213 @@
+package io.apogeemq.grpc.send;
+
+import java.util.ArrayList;
+import io.apogeemq.common.message.BatchEncoder;
+import io.apogeemq.grpc.message.Bodies;
+import com.google.protobuf.ByteString;
+import io.apogeemq.grpc.call.Call;
+import apache.rocketmq.v2.Code;
+import java.util.concurrent.CompletableFuture;
+import io.apogeemq.remoting.protocol.send.DedupFields;
+import io.apogeemq.grpc.cluster.Destination;
+import java.util.List;
+import apache.rocketmq.v2.Message;
+import io.apogeemq.common.message.MessageId;
+import io.apogeemq.common.message.MessageProperties;
+import apache.rocketmq.v2.MessageType;
+import io.apogeemq.grpc.status.Names;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.grpc.call.Request;
+import io.apogeemq.remoting.code.RequestCode;
+import apache.rocketmq.v2.SendMessageRequest;
+import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
+import apache.rocketmq.v2.SendMessageResponse;
+import io.apogeemq.remoting.protocol.send.SendMessageResponseHeader;
+import apache.rocketmq.v2.SendResultEntry;
+import io.apogeemq.grpc.message.SentMessage;
+import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.grpc.cluster.Target;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.grpc.message.TopicTypes;
+import io.apogeemq.common.message.TransactionType;
+import com.google.protobuf.UnsafeByteOperations;
+
+/**
+ * Handles SendMessage. The request names no broker, so the queue is chosen here. Several messages are
+ * stored in one queue, all or none.
+ *
+ * <p>Hot path: the body is copied once from gRPC's buffers and once into the frame for the master.
+ */
+public final class Sends {
+    private static final int MAX_MESSAGES = 1024;
+
+    /** As the topic to copy when one is missing, this lets no broker create it. */
+    private static final String NO_TEMPLATE = "";
+
+    private final int maxMessageBytes;
+
+    public Sends(int maxMessageBytes) {
+        this.maxMessageBytes = maxMessageBytes;
+    }
+
+    public CompletableFuture<SendMessageResponse> send(Call call, SendMessageRequest request) {
+        List<SentMessage> messages = checked(request, call.address());
+        String topic = request.getMessages(0).getTopic().getName();
+        MessageType type = messages.get(0).type();
+        return call.topic(topic)
+                .thenCompose(
+                        config ->
+                                TopicTypes.acceptedBy(config).contains(type)
+                                        ? CompletableFuture.completedFuture(config)
+                                        : call.freshTopic(topic)) // its type may have just been changed
+                .thenCompose(
+                        config -> {
+                            requireAccepted(config, type);
+                            call.client().publish(topic);
+                            return unpacked(call, messages, 0, maxMessageBytes);
+                        })
+                .thenCompose(plain -> store(call, topic, plain));
+    }
+
+    private List<SentMessage> checked(SendMessageRequest request, String sender) {
+        int count = request.getMessagesCount();
+        if (count == 0 || count > MAX_MESSAGES) {
+            throw new Refusal(
+                    count == 0 ? Code.MESSAGE_CORRUPTED : Code.PAYLOAD_TOO_LARGE,
+                    "the request has " + count + " messages: send 1 to " + MAX_MESSAGES + " at once");
+        }
+        String topic = Names.topic(request.getMessages(0).getTopic());
+        List<SentMessage> messages = new ArrayList<>(count);
+        for (Message message : request.getMessagesList()) {
+            if (!message.getTopic().getName().equals(topic)) {
+                throw new Refusal(Code.MESSAGE_CORRUPTED, "the messages of one request must have the same topic");
+            }
+            SentMessage sent = SentMessage.of(message, sender, maxMessageBytes);
+            messages.add(sent);
+            if (count > 1) {
+                requireFitsInBatch(sent, messages.get(0));
+            }
+        }
+        return messages;
+    }
+
+    private static void requireFitsInBatch(SentMessage message, SentMessage first) {
+        if (message.type() == MessageType.DELAY || message.type() == MessageType.TRANSACTION) {
+            throw new Refusal(
+                    Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
+                    "send delayed and transactional messages one by one");
+        }
+        if (!message.group().equals(first.group())) {
+            throw new Refusal(
+                    Code.ILLEGAL_MESSAGE_GROUP, "the messages of one request must have the same message group");
+        }
+    }
+
+    private static void requireAccepted(TopicConfig topic, MessageType type) {
+        List<MessageType> accepted = TopicTypes.acceptedBy(topic);
+        if (!accepted.contains(type)) {
+            throw new Refusal(
+                    Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
+                    "topic '" + topic.topicName() + "' takes " + accepted.get(0) + " messages, and this one is " + type
+                            + ": use another topic, or change its attribute message.type");
+        }
+    }
+
+    /** Unpacks the bodies from an index on, one at a time. Together they have the limit of one. */
+    private static CompletableFuture<List<SentMessage>> unpacked(
+            Call call, List<SentMessage> messages, int from, int roomBytes) {
+        for (int i = from; i < messages.size() && !call.isOver(); i++) {
+            SentMessage message = messages.get(i);
+            if (message.isPacked()) {
+                int index = i;
+                CompletableFuture<Integer> size =
+                        Bodies.unpack(call.client(), message.body(), roomBytes)
+                                .thenApply(
+                                        plain -> {
+                                            call.charge().add(plain.size());
+                                            messages.set(index, message.withPlainBody(plain));
+                                            return plain.size();
+                                        });
+                return messages.size() == 1
+                        ? size.thenApply(done -> messages)
+                        : size.thenComposeAsync( // in a task of its own, so other calls get their turn
+                                bytes -> unpacked(call, messages, index + 1, roomBytes - bytes), call.ioThread());
+            }
+        }
+        return CompletableFuture.completedFuture(messages);
+    }
+
+    private CompletableFuture<SendMessageResponse> store(Call call, String topic, List<SentMessage> messages) {
+        SentMessage first = messages.get(0);
+        boolean isBatch = messages.size() > 1;
+        ByteString body = isBatch ? batch(call, messages) : first.body();
+        return call.forward(
+                topic,
+                first.type() == MessageType.FIFO
+                        ? Destination.queueOf(first.group())
+                        : Destination.anyQueue(call.client().nextTurn()),
+                target ->
+                        Request.once(
+                                isBatch ? RequestCode.SEND_BATCH_MESSAGE : RequestCode.SEND_MESSAGE_V2,
+                                header(topic, target, first, isBatch).asV2(isBatch ? "" : first.properties()),
+                                body),
+                (target, answer) -> response(target, answer, messages));
+    }
+
+    private ByteString batch(Call call, List<SentMessage> messages) {
+        BatchEncoder batch = new BatchEncoder(1024);
+        for (SentMessage message : messages) {
+            batch.begin(0, message.body().toByteArray());
+            MessageProperties.parse(message.properties()).forEach(batch::property);
+            batch.end();
+            if (batch.length() > maxMessageBytes) {
+                throw new Refusal(
+                        Code.MESSAGE_BODY_TOO_LARGE,
+                        "the messages of the request have more than " + maxMessageBytes
+                                + " bytes together: send fewer at once, or raise maxMessageSize");
+            }
+        }
+        call.charge().add(batch.buffer().length);
+        return UnsafeByteOperations.unsafeWrap(batch.buffer(), 0, batch.length());
+    }
+
+    private static SendMessageRequestHeader header(String topic, Target target, SentMessage first, boolean isBatch) {
+        return new SendMessageRequestHeader(
+                topic, // as the producer group
+                topic,
+                NO_TEMPLATE,
+                0,
+                target.queueId(),
+                first.type() == MessageType.TRANSACTION ? TransactionType.PREPARED.bits() : 0,
+                first.bornMillis(),
+                0,
+                0,
+                false,
+                SendMessageRequestHeader.NO_LIMIT,
+                isBatch,
+                "");
+    }
+
+    private static SendMessageResponse response(Target target, RemotingCommand answer, List<SentMessage> messages) {
+        MessageType type = messages.get(0).type();
+        Statuses.requireSuccess(answer, type == MessageType.DELAY ? Code.ILLEGAL_DELIVERY_TIME : Code.BAD_REQUEST);
+        SendMessageResponseHeader stored = SendMessageResponseHeader.read(answer.fields());
+        List<DedupFields.Place> places = DedupFields.read(answer.fields()).places();
+        SendMessageResponse.Builder response = SendMessageResponse.newBuilder().setStatus(Statuses.OK);
+        for (int i = 0; i < messages.size(); i++) {
+            SendResultEntry.Builder entry =
+                    SendResultEntry.newBuilder()
+                            .setStatus(Statuses.OK)
+                            .setMessageId(messages.get(i).id())
+                            .setOffset(places.isEmpty() ? stored.queueOffset() + i : places.get(i).queueOffset())
+                            .setRecallHandle(stored.recallHandle());
+            if (type == MessageType.TRANSACTION) {
+                long physicalOffset = MessageId.parse(stored.msgId()).physicalOffset();
+                entry.setTransactionId(
+                        new TransactionId(target.brokerName(), physicalOffset, stored.queueOffset()).text());
+            }
+            response.addEntries(entry.build());
+        }
+        return response.build();
+    }
+}

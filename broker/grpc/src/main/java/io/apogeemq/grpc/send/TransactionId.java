@@ -1,0 +1,34 @@
+package io.apogeemq.grpc.send;
+
+import apache.rocketmq.v2.Code;
+import io.apogeemq.grpc.status.Refusal;
+
+/**
+ * Where the half message of a transaction is stored. The id says it all, so any gateway can end the
+ * transaction.
+ *
+ * <pre>
+ * text: physicalOffset-queueOffset-brokerName
+ * </pre>
+ */
+public record TransactionId(String brokerName, long physicalOffset, long queueOffset) {
+
+    /** @throws Refusal if it is no such id */
+    static TransactionId parse(String text) {
+        String[] parts = text.split("-", 3);
+        try {
+            if (parts.length == 3) {
+                return new TransactionId(parts[2], Long.parseLong(parts[0]), Long.parseLong(parts[1]));
+            }
+        } catch (NumberFormatException e) {
+            // refused below, like one with too few parts
+        }
+        throw new Refusal(
+                Code.INVALID_TRANSACTION_ID,
+                Refusal.quoted(text) + " is no transaction id: pass on the one from the send");
+    }
+
+    public String text() {
+        return physicalOffset + "-" + queueOffset + "-" + brokerName;
+    }
+}

@@ -1,0 +1,2 @@
+/** What producers do: SendMessage, EndTransaction and RecallMessage. */
+package io.apogeemq.grpc.send;

@@ -1,0 +1,68 @@
+package io.apogeemq.grpc.telemetry;
+
+import apache.rocketmq.v2.CustomizedBackoff;
+import apache.rocketmq.v2.ExponentialBackoff;
+import io.apogeemq.common.group.GroupRetryPolicy;
+import java.util.List;
+import apache.rocketmq.v2.Metric;
+import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
+import apache.rocketmq.v2.RetryPolicy;
+import apache.rocketmq.v2.Settings;
+import java.util.stream.Stream;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.grpc.message.Times;
+
+/** The settings with which a client's own are answered. Source: gRPC spec, "Telemetry stream". */
+final class ClientSettings {
+    private static final int LONG_POLLING_MILLIS = 20_000;
+
+    private static final RetryPolicy OF_PRODUCERS = exponential(10, 1000, 2).setMaxAttempts(3).build();
+
+    /** RocketMQ's delay levels, in seconds. */
+    private static final List<Integer> USUAL_RETRY_SECONDS =
+            List.of(1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1200, 1800, 3600, 7200);
+
+    private ClientSettings() {}
+
+    static Settings ofProducer(Settings asked, int maxMessageBytes) {
+        return withoutMetrics(asked)
+                .setBackoffPolicy(OF_PRODUCERS)
+                .setPublishing(asked.getPublishing().toBuilder().setMaxBodySize(maxMessageBytes).setValidateMessageType(true))
+                .build();
+    }
+
+    static Settings ofConsumer(Settings asked, SubscriptionGroupConfig group) {
+        int attempts = (int) Math.min(Integer.MAX_VALUE, Math.max(0, group.retryMaxTimes()) + 1L);
+        return withoutMetrics(asked)
+                .setBackoffPolicy(backoff(group.groupRetryPolicy()).setMaxAttempts(attempts))
+                .setSubscription(
+                        asked.getSubscription().toBuilder()
+                                .setFifo(group.consumeMessageOrderly())
+                                .setReceiveBatchSize(PopMessageRequestHeader.MAX_MESSAGES)
+                                .setLongPollingTimeout(Times.duration(LONG_POLLING_MILLIS)))
+                .build();
+    }
+
+    private static Settings.Builder withoutMetrics(Settings asked) {
+        return asked.toBuilder().setMetric(Metric.getDefaultInstance());
+    }
+
+    private static RetryPolicy.Builder backoff(GroupRetryPolicy policy) {
+        if (policy instanceof GroupRetryPolicy.Exponential growing) {
+            return exponential(growing.initialMillis(), growing.maxMillis(), growing.multiplier());
+        }
+        List<Long> own = ((GroupRetryPolicy.Customized) policy).nextMillis();
+        Stream<Long> millis = own.isEmpty() ? USUAL_RETRY_SECONDS.stream().map(seconds -> seconds * 1000L) : own.stream();
+        return RetryPolicy.newBuilder()
+                .setCustomizedBackoff(CustomizedBackoff.newBuilder().addAllNext(millis.map(Times::duration).toList()));
+    }
+
+    private static RetryPolicy.Builder exponential(long initialMillis, long maxMillis, long multiplier) {
+        return RetryPolicy.newBuilder()
+                .setExponentialBackoff(
+                        ExponentialBackoff.newBuilder()
+                                .setInitial(Times.duration(initialMillis))
+                                .setMax(Times.duration(maxMillis))
+                                .setMultiplier((float) multiplier));
+    }
+}

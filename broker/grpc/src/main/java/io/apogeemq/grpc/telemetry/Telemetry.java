@@ -1,0 +1,211 @@
+package io.apogeemq.grpc.telemetry;
+
+import io.apogeemq.grpc.call.Call;
+import io.apogeemq.grpc.call.Client;
+import apache.rocketmq.v2.ClientType;
+import apache.rocketmq.v2.Code;
+import java.util.concurrent.CompletableFuture;
+import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
+import java.time.Duration;
+import io.apogeemq.grpc.call.Futures;
+import io.apogeemq.grpc.group.Groups;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import io.apogeemq.grpc.status.Names;
+import java.util.Optional;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.grpc.group.Registration;
+import io.apogeemq.grpc.call.Responses;
+import java.util.Set;
+import apache.rocketmq.v2.Settings;
+import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.grpc.call.StreamHandler;
+import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
+import io.apogeemq.grpc.group.Subscriptions;
+import apache.rocketmq.v2.TelemetryCommand;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One telemetry stream. SDKs don't start before their settings are answered, and open the stream again when
+ * it ends. It carries the commands of masters only after a broker has accepted its signature.
+ */
+public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.Commands {
+    /** SDKs wait three seconds for their settings. */
+    private static final Duration PATIENCE = Duration.ofMillis(2800);
+
+    /** Brokers wait ten seconds for what they have asked. */
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(9);
+
+    private static final int MAX_TOPICS = 4096;
+    private static final int BYTES_OF_A_TOPIC = 2048; // while it is asked for
+
+    private final Call stream;
+    private final Client client;
+    private final Responses<TelemetryCommand> out;
+    private final int maxMessageBytes;
+    private final Runnable end;
+    private final Map<String, CompletableFuture<TelemetryCommand>> asked = new HashMap<>(); // by nonce
+    private Settings unanswered; // the latest; null: none
+    private long unansweredBytes;
+    private boolean isAnswering;
+    private boolean isAccepted;
+
+    public Telemetry(Call stream, Responses<TelemetryCommand> out, int maxMessageBytes) {
+        this.stream = stream;
+        this.client = stream.client();
+        this.out = out;
+        this.maxMessageBytes = maxMessageBytes;
+        this.end = out::complete;
+        client.addWaiting(end);
+    }
+
+    @Override
+    public void onRequest(TelemetryCommand command) {
+        if (command.hasSettings()) {
+            Settings settings = command.getSettings();
+            int topics = settings.getPublishing().getTopicsCount() + settings.getSubscription().getSubscriptionsCount();
+            if (topics > MAX_TOPICS) {
+                throw new Refusal(Code.BAD_REQUEST, "the settings name " + topics + " topics; the limit is " + MAX_TOPICS);
+            }
+            stream.charge().remove(unansweredBytes);
+            unansweredBytes = 2L * settings.getSerializedSize() + (long) topics * BYTES_OF_A_TOPIC;
+            stream.charge().add(unansweredBytes);
+            unanswered = settings;
+            answerNext();
+        } else if (command.hasThreadStackTrace()) {
+            replied(command.getThreadStackTrace().getNonce(), command);
+        } else if (command.hasVerifyMessageResult()) {
+            replied(command.getVerifyMessageResult().getNonce(), command);
+        }
+    }
+
+    @Override
+    public void onReady() {
+        answerNext();
+    }
+
+    /** One at a time, and only the latest: a client that floods the stream or never reads it gains nothing. */
+    private void answerNext() {
+        if (isAnswering || unanswered == null || !out.isReady()) {
+            return;
+        }
+        Settings settings = unanswered;
+        long bytes = unansweredBytes;
+        unanswered = null;
+        unansweredBytes = 0;
+        isAnswering = true;
+        Call call = isAccepted ? stream.renewed(PATIENCE) : stream.aside(PATIENCE);
+        CompletableFuture.completedFuture(settings)
+                .thenCompose(it -> answer(call, it))
+                .whenComplete(
+                        (answer, failure) -> {
+                            isAnswering = false;
+                            stream.charge().remove(bytes);
+                            if (failure != null) {
+                                out.refuse(failure);
+                            } else if (!stream.isOver()) {
+                                isAccepted = true;
+                                client.attach(this);
+                                out.send(TelemetryCommand.newBuilder().setStatus(Statuses.OK).setSettings(answer).build());
+                                answerNext();
+                            }
+                        });
+    }
+
+    private CompletableFuture<Settings> answer(Call call, Settings settings) {
+        ClientType type = settings.getClientType();
+        if (type == ClientType.LITE_PUSH_CONSUMER || type == ClientType.LITE_SIMPLE_CONSUMER || type == ClientType.PULL_CONSUMER) {
+            throw new Refusal(
+                    Code.NOT_IMPLEMENTED,
+                    "ApogeeMQ serves no " + type + " over gRPC: use a simple consumer or a push consumer");
+        }
+        if (settings.hasPublishing()) {
+            return answerProducer(call, settings);
+        }
+        if (settings.hasSubscription()) {
+            return answerConsumer(call, settings);
+        }
+        throw new Refusal(Code.UNRECOGNIZED_CLIENT_TYPE, "the settings have neither topics to publish nor a subscription");
+    }
+
+    /** A topic that is missing or forbidden is left out: the client hears of that when it asks for the route. */
+    private CompletableFuture<Settings> answerProducer(Call call, Settings settings) {
+        List<String> topics = settings.getPublishing().getTopicsList().stream().map(Names::topic).distinct().toList();
+        List<CompletableFuture<Boolean>> known =
+                topics.stream()
+                        .map(topic -> call.topic(topic).thenRun(() -> client.publish(topic)).handle((done, failure) -> failure == null))
+                        .toList();
+        return Futures.all(known)
+                .thenCompose(done -> Registration.atMasters(call, client.published(), Optional.empty()))
+                .thenApply(accepted -> ClientSettings.ofProducer(settings, maxMessageBytes));
+    }
+
+    private CompletableFuture<Settings> answerConsumer(Call call, Settings settings) {
+        String group = Names.group(settings.getSubscription().getGroup());
+        List<SubscriptionData> subscriptions =
+                settings.getSubscription().getSubscriptionsList().stream()
+                        .map(it -> Subscriptions.of(Names.topic(it.getTopic()), it.getExpression()))
+                        .toList();
+        ConsumerData consumer = Subscriptions.consumer(group, subscriptions);
+        return Registration.atMasters(call, Set.of(), Optional.of(consumer))
+                .thenCompose(
+                        accepted -> {
+                            client.consume(consumer);
+                            return Futures.all(subscriptions.stream().map(it -> call.route(it.topic())).toList());
+                        })
+                .thenCompose(
+                        routes ->
+                                routes.stream()
+                                        .filter(route -> !route.isAbsent())
+                                        .findFirst()
+                                        .map(route -> Groups.fresh(call, group, route.topic()))
+                                        .orElseGet(() -> Groups.atHome(call, group)))
+                .thenApply(config -> ClientSettings.ofConsumer(settings, config));
+    }
+
+    @Override
+    public boolean tell(TelemetryCommand command) {
+        boolean isReady = out.isReady();
+        if (isReady) {
+            out.send(command);
+        }
+        return isReady;
+    }
+
+    @Override
+    public CompletableFuture<TelemetryCommand> ask(String nonce, TelemetryCommand command) {
+        if (!tell(command)) {
+            return CompletableFuture.failedFuture(silence("does not read its telemetry stream"));
+        }
+        CompletableFuture<TelemetryCommand> reply = new CompletableFuture<>();
+        asked.put(nonce, reply);
+        stream.ioThread()
+                .schedule(
+                        () -> {
+                            asked.remove(nonce);
+                            reply.completeExceptionally(silence("has not answered in time"));
+                        },
+                        REPLY_TIMEOUT.toMillis(),
+                        TimeUnit.MILLISECONDS);
+        return reply;
+    }
+
+    private void replied(String nonce, TelemetryCommand command) {
+        CompletableFuture<TelemetryCommand> reply = asked.remove(nonce);
+        if (reply != null) {
+            reply.complete(command);
+        }
+    }
+
+    @Override
+    public void onEnd(boolean isDelivered) {
+        client.detach(this);
+        client.removeWaiting(end);
+        List.copyOf(asked.values()).forEach(it -> it.completeExceptionally(silence("has closed its telemetry stream")));
+    }
+
+    private Refusal silence(String how) {
+        return new Refusal(Code.REQUEST_TIMEOUT, "gRPC client " + Refusal.quoted(client.id()) + ' ' + how);
+    }
+}
