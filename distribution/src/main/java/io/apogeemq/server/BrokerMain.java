@@ -1,9 +1,9 @@
 package io.apogeemq.server;
 
-import io.apogeemq.broker.config.GrpcKeys;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.GrpcKeys;
 import io.apogeemq.broker.config.MetricsKeys;
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigResolver;
@@ -86,7 +86,10 @@ public final class BrokerMain implements ServerProgram {
     @Override
     public List<String> run(Start start) throws ParseException {
         boolean enablesProxy = start.line().hasOption("enable-proxy");
-        if (enablesProxy && start.configFile().filter(file -> file.toString().endsWith(".json")).isPresent()) {
+        if (enablesProxy
+                && start.configFile()
+                        .filter(file -> file.toString().endsWith(".json"))
+                        .isPresent()) {
             // RocketMQ's option -pc arrives here as -p -c.
             throw new ParseException(
                     "-pc: the gRPC gateway has no file of its own. Omit the option, and put grpcServerPort into the broker's settings");
@@ -111,7 +114,8 @@ public final class BrokerMain implements ServerProgram {
         monitoring.watch(server::health, server.metrics()::collect);
         List<String> lines = new ArrayList<>(List.of(bootLine(config, server)));
         if (enablesProxy || GrpcKeys.hasPort(values)) {
-            GrpcStart.start(start.parts(), server, loops, enablesProxy, start.warnings()::add).ifPresent(lines::add);
+            GrpcStart.start(start.parts(), server, loops, enablesProxy, start.warnings()::add)
+                    .ifPresent(lines::add);
         }
         return lines;
     }

@@ -1,20 +1,19 @@
 package io.apogeemq.server;
 
-import io.apogeemq.remoting.server.PortUnavailable;
-import io.apogeemq.remoting.access.AccessConfig;
-import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.BrokerServer;
-import java.util.concurrent.CompletableFuture;
-import io.apogeemq.common.config.ConfigValues;
-import java.util.function.Consumer;
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.GrpcKeys;
 import io.apogeemq.common.access.Credentials;
-import io.apogeemq.remoting.transport.EventLoops;
+import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.grpc.Gateway;
 import io.apogeemq.grpc.GatewayConfig;
-import io.apogeemq.broker.config.GrpcKeys;
-import io.apogeemq.grpc.port.GrpcPort;
+import io.apogeemq.remoting.access.AccessConfig;
+import io.apogeemq.remoting.server.PortUnavailable;
+import io.apogeemq.remoting.transport.EventLoops;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Puts a gRPC gateway beside a broker. Only this class names the gateway, so a broker without one loads nothing of it. */
 public final class GrpcStart {
@@ -46,7 +45,11 @@ public final class GrpcStart {
      *     may be taken: it is with a second process, which started before there was a gateway
      */
     static Optional<String> start(
-            Parts parts, BrokerServer broker, EventLoops loops, boolean isDemanded, Consumer<String> warn) {
+            Parts parts,
+            BrokerServer broker,
+            EventLoops loops,
+            boolean isDemanded,
+            Consumer<String> warn) {
         Gateway gateway;
         try {
             gateway = parts.add(open(broker, loops));
@@ -61,7 +64,13 @@ public final class GrpcStart {
         if (isDemanded) {
             serving.join();
         }
-        String host = StandaloneServer.localAddress(broker.settings().text(BrokerConfigKeys.BIND_ADDRESS));
-        return Optional.of("gRPC endpoint: " + (host.contains(":") ? '[' + host + ']' : host) + ':' + gateway.port());
+        String host =
+                StandaloneServer.localAddress(
+                        broker.settings().text(BrokerConfigKeys.BIND_ADDRESS));
+        return Optional.of(
+                "gRPC endpoint: "
+                        + (host.contains(":") ? '[' + host + ']' : host)
+                        + ':'
+                        + gateway.port());
     }
 }

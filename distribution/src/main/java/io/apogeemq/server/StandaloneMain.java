@@ -1,7 +1,7 @@
 package io.apogeemq.server;
 
-import io.apogeemq.broker.config.GrpcKeys;
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.GrpcKeys;
 import io.apogeemq.broker.config.MetricsKeys;
 import io.apogeemq.common.config.ConfigResolver;
 import io.apogeemq.common.config.ConfigValues;

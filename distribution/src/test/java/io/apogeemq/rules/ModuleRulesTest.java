@@ -163,7 +163,9 @@ class ModuleRulesTest {
     @Test
     void packagesOfAModuleFormNoCycle() {
         for (String module :
-                new String[] {"common", "store", "namesrv", "broker", "grpc", "client", "console"}) {
+                new String[] {
+                    "common", "store", "namesrv", "broker", "grpc", "client", "console"
+                }) {
             slices().matching("io.apogeemq." + module + ".(*)..")
                     .should()
                     .beFreeOfCycles()

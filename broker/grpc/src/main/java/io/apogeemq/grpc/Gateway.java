@@ -1,12 +1,12 @@
 package io.apogeemq.grpc;
 
-import java.util.concurrent.CompletableFuture;
-import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.grpc.port.GrpcPort;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.apogeemq.remoting.tls.TlsException;
 import io.apogeemq.remoting.tls.TlsServer;
+import io.apogeemq.remoting.transport.EventLoops;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Serves RocketMQ 5's gRPC clients on one port, with and without TLS.
@@ -50,7 +50,10 @@ public final class Gateway implements AutoCloseable {
         try {
             GatewayServer started = new GatewayServer(config, loops);
             port.accept(started::accept);
-            log.info("serving gRPC address={} port={}", config.address().getHostString(), portNumber);
+            log.info(
+                    "serving gRPC address={} port={}",
+                    config.address().getHostString(),
+                    portNumber);
             server.complete(started);
         } catch (RuntimeException | Error e) { // the boundary of this thread
             log.error("gRPC can't be started, and its port is closed port={}", portNumber, e);
@@ -59,7 +62,9 @@ public final class Gateway implements AutoCloseable {
             return;
         }
         try {
-            loops.tls().prepareFor(TlsServer.Protocol.H2); // most SDKs use it, and wait only three seconds
+            loops.tls()
+                    .prepareFor(
+                            TlsServer.Protocol.H2); // most SDKs use it, and wait only three seconds
         } catch (TlsException e) {
             log.warn("gRPC clients can't use TLS: {}", e.getMessage());
         }

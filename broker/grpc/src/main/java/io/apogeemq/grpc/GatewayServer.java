@@ -2,68 +2,68 @@ package io.apogeemq.grpc;
 
 import apache.rocketmq.v2.AckMessageRequest;
 import apache.rocketmq.v2.AckMessageResponse;
-import io.apogeemq.grpc.call.ArrivingBytes;
-import io.apogeemq.common.concurrent.BoundedExecutor;
-import io.apogeemq.grpc.cluster.BrokerConnections;
-import io.apogeemq.grpc.telemetry.BrokerRequests;
 import apache.rocketmq.v2.ChangeInvisibleDurationRequest;
 import apache.rocketmq.v2.ChangeInvisibleDurationResponse;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelOption;
-import io.apogeemq.grpc.call.Client;
-import io.apogeemq.remoting.client.ClientConfig;
-import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.grpc.cluster.Cluster;
-import io.apogeemq.remoting.server.ConnectionListener;
-import io.apogeemq.grpc.send.Decisions;
-import io.grpc.DecompressorRegistry;
-import java.time.Duration;
 import apache.rocketmq.v2.EndTransactionRequest;
 import apache.rocketmq.v2.EndTransactionResponse;
-import io.netty.channel.EventLoop;
-import io.apogeemq.remoting.transport.EventLoops;
 import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueRequest;
 import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueResponse;
-import java.util.concurrent.Future;
-import io.apogeemq.grpc.port.Handover;
 import apache.rocketmq.v2.HeartbeatRequest;
 import apache.rocketmq.v2.HeartbeatResponse;
-import java.io.IOException;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessagingServiceGrpc;
-import io.apogeemq.grpc.cluster.NameServers;
-import io.grpc.netty.NettyServerBuilder;
 import apache.rocketmq.v2.NotifyClientTerminationRequest;
 import apache.rocketmq.v2.NotifyClientTerminationResponse;
-import io.apogeemq.grpc.call.Peers;
-import io.apogeemq.remoting.server.ProcessorTable;
 import apache.rocketmq.v2.QueryAssignmentRequest;
 import apache.rocketmq.v2.QueryAssignmentResponse;
 import apache.rocketmq.v2.QueryRouteRequest;
 import apache.rocketmq.v2.QueryRouteResponse;
 import apache.rocketmq.v2.RecallMessageRequest;
 import apache.rocketmq.v2.RecallMessageResponse;
-import io.apogeemq.grpc.receive.Receive;
 import apache.rocketmq.v2.ReceiveMessageRequest;
-import io.apogeemq.grpc.group.Registration;
-import io.apogeemq.remoting.client.RemotingClient;
-import io.apogeemq.grpc.call.RequestReader;
-import io.apogeemq.grpc.route.RouteQueries;
-import io.apogeemq.grpc.cluster.Routes;
-import io.apogeemq.grpc.call.Rpcs;
 import apache.rocketmq.v2.SendMessageRequest;
 import apache.rocketmq.v2.SendMessageResponse;
-import io.apogeemq.grpc.send.Sends;
-import io.apogeemq.grpc.receive.Settlements;
-import io.apogeemq.grpc.telemetry.Telemetry;
 import apache.rocketmq.v2.TelemetryCommand;
 import apache.rocketmq.v2.ThreadStackTrace;
-import java.util.concurrent.TimeUnit;
-import io.apogeemq.remoting.tls.TlsServer;
-import java.io.UncheckedIOException;
+import io.apogeemq.common.concurrent.BoundedExecutor;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Workers;
+import io.apogeemq.grpc.call.ArrivingBytes;
+import io.apogeemq.grpc.call.Client;
+import io.apogeemq.grpc.call.Peers;
+import io.apogeemq.grpc.call.RequestReader;
+import io.apogeemq.grpc.call.Rpcs;
+import io.apogeemq.grpc.cluster.BrokerConnections;
+import io.apogeemq.grpc.cluster.Cluster;
+import io.apogeemq.grpc.cluster.NameServers;
+import io.apogeemq.grpc.cluster.Routes;
+import io.apogeemq.grpc.group.Registration;
+import io.apogeemq.grpc.port.Handover;
+import io.apogeemq.grpc.receive.Receive;
+import io.apogeemq.grpc.receive.Settlements;
+import io.apogeemq.grpc.route.RouteQueries;
+import io.apogeemq.grpc.send.Decisions;
+import io.apogeemq.grpc.send.Sends;
+import io.apogeemq.grpc.telemetry.BrokerRequests;
+import io.apogeemq.grpc.telemetry.Telemetry;
+import io.apogeemq.remoting.client.ClientConfig;
+import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.server.ProcessorTable;
+import io.apogeemq.remoting.tls.TlsServer;
+import io.apogeemq.remoting.transport.EventLoops;
+import io.grpc.DecompressorRegistry;
 import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.util.internal.PlatformDependent;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Wires the gateway: the list of RPCs, and grpc-java with its limits on the io threads of the process.
@@ -92,10 +92,19 @@ final class GatewayServer {
         this.loops = loops;
         this.remoting =
                 new RemotingClient(
-                        ClientConfig.DEFAULT.withTls(loops.clientTls()), loops, ProcessorTable.NONE, ConnectionListener.NONE);
-        var nameServers = new NameServers(config.nameServers(), remoting.signingWith(config.credentials()));
+                        ClientConfig.DEFAULT.withTls(loops.clientTls()),
+                        loops,
+                        ProcessorTable.NONE,
+                        ConnectionListener.NONE);
+        var nameServers =
+                new NameServers(config.nameServers(), remoting.signingWith(config.credentials()));
         Routes routes = new Routes(nameServers, Clock.SYSTEM);
-        this.peers = new Peers(new Cluster(routes, config.localAddress()), this::connect, workers, memoryBytes());
+        this.peers =
+                new Peers(
+                        new Cluster(routes, config.localAddress()),
+                        this::connect,
+                        workers,
+                        memoryBytes());
         this.server = start(rpcs(config.maxMessageBytes()));
         this.sweeps =
                 loops.group()
@@ -175,7 +184,10 @@ final class GatewayServer {
         rpcs.unary(
                 MessagingServiceGrpc.getForwardMessageToDeadLetterQueueMethod(),
                 RequestReader.of(ForwardMessageToDeadLetterQueueRequest.parser()),
-                status -> ForwardMessageToDeadLetterQueueResponse.newBuilder().setStatus(status).build(),
+                status ->
+                        ForwardMessageToDeadLetterQueueResponse.newBuilder()
+                                .setStatus(status)
+                                .build(),
                 Settlements::deadLetter);
         return rpcs;
     }
@@ -194,7 +206,9 @@ final class GatewayServer {
                     .addTransportFilter(peers.filter())
                     .addStreamTracerFactory(ArrivingBytes.factory())
                     // No SDK compresses calls, and gRPC would unpack them on the io thread.
-                    .decompressorRegistry(DecompressorRegistry.emptyInstance().with(io.grpc.Codec.Identity.NONE, false))
+                    .decompressorRegistry(
+                            DecompressorRegistry.emptyInstance()
+                                    .with(io.grpc.Codec.Identity.NONE, false))
                     .maxInboundMessageSize(maxRequestBytes())
                     .maxConcurrentCallsPerConnection(MAX_CALLS_OF_A_CONNECTION)
                     .flowControlWindow(WINDOW_BYTES)
@@ -215,12 +229,16 @@ final class GatewayServer {
     }
 
     private int maxRequestBytes() {
-        return (int) Math.min(Integer.MAX_VALUE, (long) config.maxMessageBytes() + RequestReader.MAX_STRUCTURE_BYTES);
+        return (int)
+                Math.min(
+                        Integer.MAX_VALUE,
+                        (long) config.maxMessageBytes() + RequestReader.MAX_STRUCTURE_BYTES);
     }
 
     /** A request is first in direct memory and then on the heap. One call gets a quarter at most. */
     private long memoryBytes() {
-        long smaller = Math.min(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory());
+        long smaller =
+                Math.min(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory());
         return Math.max(smaller / 3, 6L * maxRequestBytes());
     }
 
@@ -229,7 +247,10 @@ final class GatewayServer {
                 remoting.child(ioThread, BrokerRequests.of(client, config.maxMessageBytes())),
                 config.credentials(),
                 ioThread,
-                address -> address.equals(config.advertisedAddress()) ? config.localAddress() : address);
+                address ->
+                        address.equals(config.advertisedAddress())
+                                ? config.localAddress()
+                                : address);
     }
 
     /** Serves a connection that the port has accepted. */

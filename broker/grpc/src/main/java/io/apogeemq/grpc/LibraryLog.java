@@ -1,13 +1,13 @@
 package io.apogeemq.grpc;
 
 import io.apogeemq.common.concurrent.Clock;
-import java.time.Duration;
 import io.apogeemq.common.concurrent.LogThrottle;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.time.Duration;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes over the log of grpc-java, which would write a stack trace to standard error for each client that
@@ -35,11 +35,13 @@ final class LibraryLog extends Handler {
 
     @Override
     public void publish(LogRecord line) {
-        long suppressed = line.getLevel().equals(Level.SEVERE) ? errors.pass() : LogThrottle.SUPPRESSED;
+        long suppressed =
+                line.getLevel().equals(Level.SEVERE) ? errors.pass() : LogThrottle.SUPPRESSED;
         if (suppressed == LogThrottle.SUPPRESSED) {
             log.debug("grpc-java: {}", line.getMessage(), line.getThrown());
         } else {
-            log.error("grpc-java: {} suppressed={}", line.getMessage(), suppressed, line.getThrown());
+            log.error(
+                    "grpc-java: {} suppressed={}", line.getMessage(), suppressed, line.getThrown());
         }
     }
 

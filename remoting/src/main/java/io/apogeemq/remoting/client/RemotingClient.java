@@ -60,7 +60,8 @@ public final class RemotingClient implements Caller {
                 new ConnectionPool(
                         parent.connections,
                         ioThread,
-                        new RequestDispatcher(processors, InFlightLimits.DEFAULT, ConnectionListener.NONE));
+                        new RequestDispatcher(
+                                processors, InFlightLimits.DEFAULT, ConnectionListener.NONE));
         this.silentPeers = parent.silentPeers;
     }
 

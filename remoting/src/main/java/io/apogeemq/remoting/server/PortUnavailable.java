@@ -19,7 +19,9 @@ public final class PortUnavailable extends RuntimeException {
                         + port
                         + " ("
                         + cause.getMessage()
-                        + "); stop the process that uses the port, or set " + setting + " to another one",
+                        + "); stop the process that uses the port, or set "
+                        + setting
+                        + " to another one",
                 cause);
         this.port = port;
     }

@@ -1,22 +1,22 @@
 package io.apogeemq.grpc.call;
 
-import java.util.function.BiFunction;
-import java.util.concurrent.CompletableFuture;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.grpc.cluster.Destination;
-import java.time.Duration;
-import io.apogeemq.remoting.protocol.Forwarded;
-import java.util.function.Function;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.grpc.cluster.Route;
 import io.apogeemq.grpc.cluster.Routes;
-import java.util.concurrent.ScheduledExecutorService;
-import io.apogeemq.grpc.status.Statuses;
-import io.apogeemq.common.group.SubscriptionGroupConfig;
-import java.util.function.Supplier;
 import io.apogeemq.grpc.cluster.Target;
-import java.util.concurrent.TimeUnit;
-import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.Forwarded;
 import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A call as its handler sees it: who asks, until when, and the way to the brokers. Every request that it
@@ -113,7 +113,11 @@ public final class Call {
 
     /** The settings of a topic now, which also proves that the client may see it. */
     public CompletableFuture<TopicConfig> freshTopic(String name) {
-        return askForTopic(name).thenCompose(now -> client.topics().fresh(name, () -> CompletableFuture.completedFuture(now)));
+        return askForTopic(name)
+                .thenCompose(
+                        now ->
+                                client.topics()
+                                        .fresh(name, () -> CompletableFuture.completedFuture(now)));
     }
 
     private CompletableFuture<TopicConfig> askForTopic(String name) {
@@ -169,7 +173,8 @@ public final class Call {
 
     CompletableFuture<RemotingCommand> send(String address, Request request) {
         long timeoutMillis = Math.max(millisLeft(), TimeUnit.NANOSECONDS.toMillis(MARGIN_NANOS));
-        return client.brokers().call(address, request.from(identity), timeoutMillis + request.graceMillis());
+        return client.brokers()
+                .call(address, request.from(identity), timeoutMillis + request.graceMillis());
     }
 
     Routes routes() {
@@ -192,6 +197,8 @@ public final class Call {
     }
 
     private <T> CompletableFuture<T> here(CompletableFuture<T> shared) {
-        return shared.isDone() ? shared : shared.whenCompleteAsync((value, failure) -> {}, ioThread());
+        return shared.isDone()
+                ? shared
+                : shared.whenCompleteAsync((value, failure) -> {}, ioThread());
     }
 }

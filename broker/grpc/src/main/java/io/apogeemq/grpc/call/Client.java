@@ -1,20 +1,20 @@
 package io.apogeemq.grpc.call;
 
+import apache.rocketmq.v2.TelemetryCommand;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.grpc.cluster.BrokerConnections;
-import java.util.Collections;
-import java.util.concurrent.CompletableFuture;
-import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
 import io.apogeemq.remoting.protocol.Forwarded;
+import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import io.apogeemq.common.group.SubscriptionGroupConfig;
-import java.util.function.Supplier;
-import apache.rocketmq.v2.TelemetryCommand;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import io.apogeemq.common.topic.TopicConfig;
+import java.util.function.Supplier;
 
 /**
  * A producer or consumer of an SDK, as one connection sees it. It exists from its first call, whichever
@@ -89,7 +89,11 @@ public final class Client {
     private static long bytesOf(ConsumerData consumer) {
         // A short tag takes many times its length, in the sets of tags and codes.
         return consumer.subscriptionDataSet().stream()
-                .mapToLong(it -> BYTES_OF_A_NAME + 2L * it.subString().length() + 160L * it.tagsSet().size())
+                .mapToLong(
+                        it ->
+                                BYTES_OF_A_NAME
+                                        + 2L * it.subString().length()
+                                        + 160L * it.tagsSet().size())
                 .sum();
     }
 

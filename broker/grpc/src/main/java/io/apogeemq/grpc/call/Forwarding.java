@@ -1,23 +1,23 @@
 package io.apogeemq.grpc.call;
 
-import java.util.function.BiFunction;
 import apache.rocketmq.v2.Code;
-import java.util.concurrent.CompletableFuture;
 import io.apogeemq.grpc.cluster.Destination;
-import java.time.Duration;
-import java.util.function.Function;
-import io.apogeemq.remoting.protocol.topic.GetTopicConfigRequestHeader;
-import java.util.Optional;
-import io.apogeemq.grpc.status.Refusal;
-import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.transport.RemotingException;
-import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.grpc.cluster.Route;
 import io.apogeemq.grpc.cluster.Routes;
-import io.apogeemq.grpc.status.Statuses;
 import io.apogeemq.grpc.cluster.Target;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.topic.GetTopicConfigRequestHeader;
+import io.apogeemq.remoting.transport.RemotingException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * Brings one request to a broker that takes it. SDKs repeat a failed call without a pause and never ask
@@ -102,7 +102,9 @@ final class Forwarding<T> {
             hold(
                     new Refusal(
                             Code.PROXY_TIMEOUT,
-                            "the queue of topic '" + topic + "' has no master: see 'mqadmin clusterList'"));
+                            "the queue of topic '"
+                                    + topic
+                                    + "' has no master: see 'mqadmin clusterList'"));
             return;
         }
         Target target = chosen.get();
@@ -123,7 +125,8 @@ final class Forwarding<T> {
             if (answer.code() == ResponseCode.TOPIC_NOT_EXIST) {
                 routes.lacks(target.brokerName(), topic);
             }
-            if (answer.code() == ResponseCode.SERVICE_NOT_AVAILABLE || answer.code() == ResponseCode.GO_AWAY) {
+            if (answer.code() == ResponseCode.SERVICE_NOT_AVAILABLE
+                    || answer.code() == ResponseCode.GO_AWAY) {
                 routes.suspect(target.address());
                 hold(Statuses.refusal(answer));
             } else if (!mayBeMisrouted(answer) || !retriesWithFreshRoute()) {
@@ -178,7 +181,8 @@ final class Forwarding<T> {
             isHeld = true;
             heldSinceNanos = System.nanoTime();
         }
-        if (call.millisLeft() <= 2L * pauseMillis || System.nanoTime() - heldSinceNanos > MAX_HOLD_NANOS) {
+        if (call.millisLeft() <= 2L * pauseMillis
+                || System.nanoTime() - heldSinceNanos > MAX_HOLD_NANOS) {
             fail(reason);
         } else {
             call.ioThread().schedule(this::start, pauseMillis, TimeUnit.MILLISECONDS);
@@ -211,7 +215,9 @@ final class Forwarding<T> {
                                 hold(
                                         new Refusal(
                                                 Code.TOPIC_NOT_FOUND,
-                                                "topic '" + topic + "' exists, but no name server knows it yet"));
+                                                "topic '"
+                                                        + topic
+                                                        + "' exists, but no name server knows it yet"));
                             } else {
                                 fail(absent);
                             }

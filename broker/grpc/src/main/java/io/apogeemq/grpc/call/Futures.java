@@ -1,8 +1,8 @@
 package io.apogeemq.grpc.call;
 
 import java.util.Collections;
-import java.util.concurrent.CompletableFuture;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Waiting for several results. */
 public final class Futures {

@@ -1,8 +1,8 @@
 package io.apogeemq.grpc.call;
 
 import io.apogeemq.remoting.protocol.Forwarded;
-import java.net.InetAddress;
 import io.grpc.Metadata;
+import java.net.InetAddress;
 
 /**
  * Reads who makes the calls of a connection. Nothing is verified here: each master does that.
@@ -26,7 +26,8 @@ final class Identities {
     Identities(InetAddress peer) {
         String address = peer.getHostAddress();
         int scope = address.indexOf('%');
-        this.anonymous = new Forwarded(scope < 0 ? address : address.substring(0, scope), "", "", "");
+        this.anonymous =
+                new Forwarded(scope < 0 ? address : address.substring(0, scope), "", "", "");
         this.last = anonymous;
     }
 
@@ -45,7 +46,10 @@ final class Identities {
                     accessKey.isEmpty()
                             ? anonymous
                             : new Forwarded(
-                                    anonymous.address(), accessKey, dateTime, part(header, "Signature="));
+                                    anonymous.address(),
+                                    accessKey,
+                                    dateTime,
+                                    part(header, "Signature="));
         }
         return last;
     }

@@ -1,18 +1,18 @@
 package io.apogeemq.grpc.call;
 
-import io.netty.channel.Channel;
-import io.apogeemq.grpc.cluster.Cluster;
 import apache.rocketmq.v2.Code;
-import java.util.concurrent.CompletableFuture;
-import io.netty.channel.EventLoop;
+import io.apogeemq.grpc.cluster.Cluster;
+import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.remoting.protocol.Forwarded;
-import java.util.HashMap;
+import io.grpc.Metadata;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import io.grpc.Metadata;
-import io.apogeemq.grpc.status.Refusal;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
@@ -60,7 +60,9 @@ final class Peer {
         if (id == null || id.isBlank() || id.length() > MAX_ID_CHARS) {
             throw new Refusal(
                     Code.CLIENT_ID_REQUIRED,
-                    "the call needs the header x-mq-client-id, of 1 to " + MAX_ID_CHARS + " characters");
+                    "the call needs the header x-mq-client-id, of 1 to "
+                            + MAX_ID_CHARS
+                            + " characters");
         }
         Key key = new Key(id, identity.accessKey());
         Client client = clients.get(key);
@@ -68,7 +70,9 @@ final class Peer {
             if (clients.size() == MAX_CLIENTS) {
                 throw new Refusal(
                         Code.TOO_MANY_REQUESTS,
-                        "a connection carries at most " + MAX_CLIENTS + " clients: open another one");
+                        "a connection carries at most "
+                                + MAX_CLIENTS
+                                + " clients: open another one");
             }
             client = new Client(id, identity, this, shared.connector);
             clients.put(key, client);
@@ -90,7 +94,8 @@ final class Peer {
         return result;
     }
 
-    private <T> void start(Supplier<T> work, CompletableFuture<T> result, CompletableFuture<Void> turnOver) {
+    private <T> void start(
+            Supplier<T> work, CompletableFuture<T> result, CompletableFuture<Void> turnOver) {
         CompletableFuture<T> running;
         try {
             running = CompletableFuture.supplyAsync(work, shared.workers);

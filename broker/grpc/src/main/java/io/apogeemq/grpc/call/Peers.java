@@ -1,17 +1,17 @@
 package io.apogeemq.grpc.call;
 
-import io.grpc.Attributes;
+import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.grpc.cluster.BrokerConnections;
-import io.netty.channel.Channel;
 import io.apogeemq.grpc.cluster.Cluster;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
-import io.netty.channel.EventLoop;
 import io.apogeemq.remoting.transport.FrameMemory;
+import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.ServerTransportFilter;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import java.net.SocketAddress;
-import io.apogeemq.common.concurrent.Workers;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 
 /**
  * The open connections, and what they share.

@@ -1,11 +1,11 @@
 package io.apogeemq.grpc.call;
 
-import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**

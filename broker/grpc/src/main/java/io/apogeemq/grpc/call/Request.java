@@ -2,8 +2,8 @@ package io.apogeemq.grpc.call;
 
 import com.google.protobuf.ByteString;
 import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.protocol.Forwarded;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.Forwarded;
 import io.netty.buffer.Unpooled;
 
 /**

@@ -2,11 +2,11 @@ package io.apogeemq.grpc.call;
 
 import apache.rocketmq.v2.Code;
 import com.google.protobuf.CodedInputStream;
-import java.io.IOException;
 import com.google.protobuf.Parser;
-import io.apogeemq.grpc.status.Refusal;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
+import io.apogeemq.grpc.status.Refusal;
+import java.io.IOException;
 
 /**
  * Parses the requests of one RPC. Bodies share the memory of the bytes that were read.
@@ -42,7 +42,8 @@ public final class RequestReader<Q> {
     /** @throws Refusal if it is too large or not such a request */
     Q read(byte[] bytes) {
         try {
-            if (bytes.length > MAX_STRUCTURE_BYTES && bytes.length - bulkBytes(bytes) > MAX_STRUCTURE_BYTES) {
+            if (bytes.length > MAX_STRUCTURE_BYTES
+                    && bytes.length - bulkBytes(bytes) > MAX_STRUCTURE_BYTES) {
                 throw new Refusal(
                         Code.PAYLOAD_TOO_LARGE,
                         "the request has more than 1 MiB besides the bodies of messages: split it");
@@ -51,7 +52,9 @@ public final class RequestReader<Q> {
             in.enableAliasing(true);
             return parser.parseFrom(in);
         } catch (IOException e) {
-            throw new Refusal(Code.BAD_REQUEST, "the request is not what the protocol defines: " + e.getMessage());
+            throw new Refusal(
+                    Code.BAD_REQUEST,
+                    "the request is not what the protocol defines: " + e.getMessage());
         }
     }
 

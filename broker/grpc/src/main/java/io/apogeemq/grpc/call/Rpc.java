@@ -1,14 +1,14 @@
 package io.apogeemq.grpc.call;
 
 import apache.rocketmq.v2.Code;
-import io.grpc.Context;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.grpc.status.Statuses;
 import io.apogeemq.remoting.protocol.Forwarded;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
 import java.io.IOException;
 import java.io.InputStream;
-import io.grpc.Metadata;
-import io.apogeemq.grpc.status.Refusal;
-import io.grpc.ServerCall;
-import io.apogeemq.grpc.status.Statuses;
 
 /**
  * One call on the wire: admits it, accounts for its memory, parses its requests for the handler, and
@@ -44,7 +44,8 @@ final class Rpc<Q, R> extends ServerCall.Listener<InputStream> implements Respon
         } catch (RuntimeException e) {
             refuse(e);
         }
-        stream.request(Integer.MAX_VALUE); // otherwise gRPC would buffer bytes without reporting them
+        stream.request(
+                Integer.MAX_VALUE); // otherwise gRPC would buffer bytes without reporting them
     }
 
     void onBytes(long bytes) {

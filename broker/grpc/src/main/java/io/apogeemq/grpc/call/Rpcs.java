@@ -1,18 +1,18 @@
 package io.apogeemq.grpc.call;
 
-import java.util.function.BiFunction;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import apache.rocketmq.v2.Status;
+import io.apogeemq.grpc.status.Refusal;
 import io.grpc.HandlerRegistry;
-import java.util.HashMap;
-import java.io.InputStream;
-import java.util.Map;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.apogeemq.grpc.status.Refusal;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
-import apache.rocketmq.v2.Status;
+import java.io.InputStream;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * The table of RPCs. Every other one is answered as not offered.
@@ -55,7 +55,9 @@ public final class Rpcs extends HandlerRegistry {
                 (call, out) ->
                         request ->
                                 handler.apply(call, request)
-                                        .whenComplete((response, failure) -> answer(out, response, failure)));
+                                        .whenComplete(
+                                                (response, failure) ->
+                                                        answer(out, response, failure)));
     }
 
     private static <R> void answer(Responses<R> out, R response, Throwable failure) {

@@ -1,19 +1,19 @@
 package io.apogeemq.grpc.cluster;
 
-import java.util.ArrayList;
-import io.apogeemq.remoting.client.Caller;
-import java.util.concurrent.CompletableFuture;
 import io.apogeemq.common.access.Credentials;
-import java.time.Duration;
-import io.netty.channel.EventLoop;
-import java.util.function.Function;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.transport.RemotingException;
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * One client's connections to brokers. To a master, it is a client like any other: its membership,
@@ -57,7 +57,8 @@ public final class BrokerConnections {
         if (waiting.isEmpty()) {
             ioThread.execute(this::flush);
         }
-        var call = new Waiting(request, Duration.ofMillis(timeoutMillis), new CompletableFuture<>());
+        var call =
+                new Waiting(request, Duration.ofMillis(timeoutMillis), new CompletableFuture<>());
         waiting.computeIfAbsent(address, any -> new ArrayList<>()).add(call);
         return call.answer();
     }
@@ -79,7 +80,9 @@ public final class BrokerConnections {
         try {
             caller.call(address, call.request(), call.timeout())
                     .whenComplete((answer, failure) -> complete(call, answer, failure));
-        } catch (IllegalArgumentException e) { // a broker has registered something that is no address
+        } catch (
+                IllegalArgumentException
+                        e) { // a broker has registered something that is no address
             complete(call, null, new RemotingException.ConnectFailed(address, e));
         }
     }

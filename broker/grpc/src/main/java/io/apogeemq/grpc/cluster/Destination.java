@@ -1,13 +1,13 @@
 package io.apogeemq.grpc.cluster;
 
-import java.util.ArrayList;
 import apache.rocketmq.v2.Code;
+import com.google.common.hash.Hashing;
+import io.apogeemq.grpc.cluster.Route.Holder;
+import io.apogeemq.grpc.status.Refusal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import io.apogeemq.grpc.status.Refusal;
-import com.google.common.hash.Hashing;
-import io.apogeemq.grpc.cluster.Route.Holder;
 
 /** A rule that finds the broker for a request in a route. It is applied again after each failure. */
 @FunctionalInterface
@@ -34,7 +34,10 @@ public interface Destination {
             }
             throw new Refusal(
                     ifUnknown,
-                    "topic '" + route.topic() + "' is not on a broker " + Refusal.quoted(brokerName));
+                    "topic '"
+                            + route.topic()
+                            + "' is not on a broker "
+                            + Refusal.quoted(brokerName));
         };
     }
 
@@ -46,7 +49,8 @@ public interface Destination {
                 target(holder, Target.NO_QUEUE).ifPresent(all::add);
             }
             for (Holder holder : route.holders()) {
-                holder.slaves().forEach(it -> all.add(new Target(holder.name(), it, Target.NO_QUEUE)));
+                holder.slaves()
+                        .forEach(it -> all.add(new Target(holder.name(), it, Target.NO_QUEUE)));
             }
             return all.stream()
                     .filter(it -> !isSuspect.test(it.address()))
@@ -65,7 +69,9 @@ public interface Destination {
                 among = it -> it.master().isPresent();
                 queues = writeQueues(route, among);
             }
-            return queues == 0 ? Optional.empty() : queue(route, among, Math.floorMod(turn, queues));
+            return queues == 0
+                    ? Optional.empty()
+                    : queue(route, among, Math.floorMod(turn, queues));
         };
     }
 
@@ -75,8 +81,7 @@ public interface Destination {
                 queue(
                         route,
                         any -> true,
-                        Hashing.consistentHash(
-                                messageGroup.hashCode(), requireWriteQueues(route)));
+                        Hashing.consistentHash(messageGroup.hashCode(), requireWriteQueues(route)));
     }
 
     private static int requireWriteQueues(Route route) {

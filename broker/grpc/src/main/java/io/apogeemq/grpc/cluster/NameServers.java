@@ -1,18 +1,18 @@
 package io.apogeemq.grpc.cluster;
 
-import io.apogeemq.remoting.client.Caller;
 import apache.rocketmq.v2.Code;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import io.apogeemq.remoting.protocol.route.GetRouteInfoRequestHeader;
-import java.util.List;
 import io.apogeemq.grpc.status.Refusal;
-import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.grpc.status.Statuses;
-import java.util.function.Supplier;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.route.GetRouteInfoRequestHeader;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Asks the name servers for a route, beginning with the one that answered last.

@@ -1,15 +1,15 @@
 package io.apogeemq.grpc.cluster;
 
+import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.remoting.protocol.route.BrokerData;
-import java.util.Comparator;
+import io.apogeemq.remoting.protocol.route.QueueData;
+import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.apogeemq.remoting.protocol.route.QueueData;
-import io.apogeemq.common.topic.QueuePermission;
-import io.apogeemq.remoting.protocol.route.TopicRouteData;
 
 /**
  * The brokers of a topic, sorted by name. Empty if no name server knows the topic.

@@ -1,11 +1,11 @@
 package io.apogeemq.grpc.cluster;
 
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.protocol.route.TopicRouteData;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.time.Duration;
-import io.apogeemq.remoting.protocol.route.TopicRouteData;
 
 /**
  * The routes that clients use, and the brokers that have just failed. One question about a topic is on
@@ -94,7 +94,8 @@ public final class Routes {
                 .route(topic)
                 .whenComplete(
                         (listed, failure) -> {
-                            Known now = known.compute(topic, (any, last) -> next(topic, last, listed));
+                            Known now =
+                                    known.compute(topic, (any, last) -> next(topic, last, listed));
                             asked.remove(topic);
                             if (now != null) {
                                 answer.complete(now.route());

@@ -1,22 +1,22 @@
 package io.apogeemq.grpc.group;
 
-import io.apogeemq.grpc.call.Call;
 import apache.rocketmq.v2.Code;
-import java.util.concurrent.CompletableFuture;
-import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
-import io.apogeemq.grpc.cluster.Destination;
-import java.time.Duration;
-import io.apogeemq.remoting.protocol.group.GetSubscriptionGroupConfigRequestHeader;
-import java.util.List;
-import java.util.Optional;
-import io.apogeemq.grpc.status.Refusal;
-import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.grpc.call.Call;
 import io.apogeemq.grpc.call.Request;
+import io.apogeemq.grpc.cluster.Destination;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.grpc.status.Statuses;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.grpc.status.Statuses;
-import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.group.GetSubscriptionGroupConfigRequestHeader;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
+import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Asks brokers for the settings of consumer groups. A group that a broker lacks is created by a heartbeat,
@@ -26,13 +26,16 @@ public final class Groups {
     private Groups() {}
 
     /** The recent settings, from a broker of the topic. */
-    public static CompletableFuture<SubscriptionGroupConfig> recent(Call call, String group, String topic) {
+    public static CompletableFuture<SubscriptionGroupConfig> recent(
+            Call call, String group, String topic) {
         // Other calls may wait for the answer too.
-        return call.group(group, () -> fresh(call.aside(Duration.ofMillis(call.millisLeft())), group, topic));
+        return call.group(
+                group, () -> fresh(call.aside(Duration.ofMillis(call.millisLeft())), group, topic));
     }
 
     /** The settings now, which also proves that the client may see them. */
-    public static CompletableFuture<SubscriptionGroupConfig> fresh(Call call, String group, String topic) {
+    public static CompletableFuture<SubscriptionGroupConfig> fresh(
+            Call call, String group, String topic) {
         return call.forward(
                         topic,
                         Destination.anyBroker(),
@@ -43,7 +46,10 @@ public final class Groups {
 
     /** The settings at the broker in this process, for a consumer none of whose topics exists. */
     public static CompletableFuture<SubscriptionGroupConfig> atHome(Call call, String group) {
-        return call.ask(call.home(), request(group), answer -> settings(call, call.home(), group, answer))
+        return call.ask(
+                        call.home(),
+                        request(group),
+                        answer -> settings(call, call.home(), group, answer))
                 .thenCompose(settings -> settings);
     }
 
@@ -58,12 +64,14 @@ public final class Groups {
                         .filter(known -> known.groupName().equals(group))
                         .orElseGet(() -> Subscriptions.consumer(group, List.of()));
         return Registration.at(call, address, List.of(), Optional.of(member))
-                .thenCompose(created -> call.ask(address, request(group), again -> read(group, again)));
+                .thenCompose(
+                        created -> call.ask(address, request(group), again -> read(group, again)));
     }
 
     private static Request request(String group) {
         return Request.repeatable(
-                RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG, new GetSubscriptionGroupConfigRequestHeader(group));
+                RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG,
+                new GetSubscriptionGroupConfigRequestHeader(group));
     }
 
     private static SubscriptionGroupConfig read(String group, RemotingCommand answer) {

@@ -1,31 +1,31 @@
 package io.apogeemq.grpc.group;
 
-import java.util.ArrayList;
+import apache.rocketmq.v2.HeartbeatRequest;
+import apache.rocketmq.v2.HeartbeatResponse;
+import apache.rocketmq.v2.NotifyClientTerminationResponse;
 import com.google.protobuf.ByteString;
 import io.apogeemq.grpc.call.Call;
 import io.apogeemq.grpc.call.Client;
-import java.util.Collection;
-import io.apogeemq.remoting.command.CommandHeader;
-import java.util.concurrent.CompletableFuture;
-import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
-import java.time.Duration;
 import io.apogeemq.grpc.call.Futures;
+import io.apogeemq.grpc.call.Request;
+import io.apogeemq.grpc.cluster.Route;
+import io.apogeemq.grpc.status.Names;
+import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
+import io.apogeemq.remoting.protocol.heartbeat.HeartbeatData;
+import io.apogeemq.remoting.protocol.heartbeat.ProducerData;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import io.apogeemq.remoting.protocol.heartbeat.HeartbeatData;
-import apache.rocketmq.v2.HeartbeatRequest;
-import apache.rocketmq.v2.HeartbeatResponse;
 import java.util.List;
 import java.util.Map;
-import io.apogeemq.grpc.status.Names;
-import apache.rocketmq.v2.NotifyClientTerminationResponse;
 import java.util.Optional;
-import io.apogeemq.remoting.protocol.heartbeat.ProducerData;
-import io.apogeemq.grpc.call.Request;
-import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.grpc.cluster.Route;
 import java.util.Set;
-import io.apogeemq.grpc.status.Statuses;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Makes a client known at the masters of its topics, by the heartbeats of remoting clients. A producer's
@@ -39,13 +39,18 @@ public final class Registration {
     private Registration() {}
 
     /** Handles Heartbeat. */
-    public static CompletableFuture<HeartbeatResponse> heartbeat(Call call, HeartbeatRequest request) {
+    public static CompletableFuture<HeartbeatResponse> heartbeat(
+            Call call, HeartbeatRequest request) {
         Client client = call.client();
         Optional<ConsumerData> consumer = client.consuming();
         if (consumer.isEmpty() && !request.getGroup().getName().isEmpty()) {
-            consumer = Optional.of(Subscriptions.consumer(Names.group(request.getGroup()), List.of()));
+            consumer =
+                    Optional.of(Subscriptions.consumer(Names.group(request.getGroup()), List.of()));
         }
-        return atMasters(call, client.commands().isPresent() ? client.published() : Set.of(), consumer)
+        return atMasters(
+                        call,
+                        client.commands().isPresent() ? client.published() : Set.of(),
+                        consumer)
                 .thenApply(done -> HeartbeatResponse.newBuilder().setStatus(Statuses.OK).build());
     }
 
@@ -56,7 +61,9 @@ public final class Registration {
                 .thenApply(
                         allowed -> {
                             call.client().close();
-                            return NotifyClientTerminationResponse.newBuilder().setStatus(Statuses.OK).build();
+                            return NotifyClientTerminationResponse.newBuilder()
+                                    .setStatus(Statuses.OK)
+                                    .build();
                         });
     }
 
@@ -66,10 +73,15 @@ public final class Registration {
         Call brief = call.aside(PATIENCE);
         Set<String> produced = Set.copyOf(published);
         Set<String> topics = new HashSet<>(produced);
-        consumer.ifPresent(it -> it.subscriptionDataSet().forEach(each -> topics.add(each.topic())));
+        consumer.ifPresent(
+                it -> it.subscriptionDataSet().forEach(each -> topics.add(each.topic())));
         List<CompletableFuture<Route>> routes =
                 topics.stream()
-                        .map(topic -> call.route(topic).exceptionally(silent -> new Route(topic, List.of())))
+                        .map(
+                                topic ->
+                                        call.route(topic)
+                                                .exceptionally(
+                                                        silent -> new Route(topic, List.of())))
                         .toList();
         return Futures.all(routes)
                 .thenCompose(found -> Futures.all(beats(brief, found, produced, consumer)))
@@ -93,7 +105,10 @@ public final class Registration {
             }
         }
         return byMaster.entrySet().stream()
-                .map(it -> at(call, it.getKey(), it.getValue(), consumer).handle((done, failure) -> isAccepted(failure)))
+                .map(
+                        it ->
+                                at(call, it.getKey(), it.getValue(), consumer)
+                                        .handle((done, failure) -> isAccepted(failure)))
                 .toList();
     }
 
@@ -105,11 +120,19 @@ public final class Registration {
     }
 
     static CompletableFuture<Void> at(
-            Call call, String address, List<ProducerData> producers, Optional<ConsumerData> consumer) {
-        var data = new HeartbeatData(call.client().id(), producers, consumer.stream().toList(), 0, false);
+            Call call,
+            String address,
+            List<ProducerData> producers,
+            Optional<ConsumerData> consumer) {
+        var data =
+                new HeartbeatData(
+                        call.client().id(), producers, consumer.stream().toList(), 0, false);
         return call.ask(
                 address,
-                Request.repeatable(RequestCode.HEART_BEAT, CommandHeader.EMPTY, ByteString.copyFrom(data.toJson())),
+                Request.repeatable(
+                        RequestCode.HEART_BEAT,
+                        CommandHeader.EMPTY,
+                        ByteString.copyFrom(data.toJson())),
                 answer -> {
                     Statuses.requireSuccess(answer);
                     return null;

@@ -1,21 +1,21 @@
 package io.apogeemq.grpc.group;
 
-import java.util.Arrays;
 import apache.rocketmq.v2.Code;
-import java.util.stream.Collectors;
-import io.apogeemq.common.group.ConsumeFrom;
-import io.apogeemq.common.group.ConsumeType;
-import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
 import apache.rocketmq.v2.FilterExpression;
 import apache.rocketmq.v2.FilterType;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.group.ConsumeFrom;
+import io.apogeemq.common.group.ConsumeType;
+import io.apogeemq.common.group.MessageModel;
+import io.apogeemq.common.message.TagExpression;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
+import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
-import io.apogeemq.common.group.MessageModel;
-import io.apogeemq.common.error.MqException;
-import io.apogeemq.grpc.status.Refusal;
 import java.util.Set;
-import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
-import io.apogeemq.common.message.TagExpression;
+import java.util.stream.Collectors;
 
 /** Translates the filters of SDKs. */
 public final class Subscriptions {
@@ -32,7 +32,13 @@ public final class Subscriptions {
         long version = System.currentTimeMillis();
         if (filter.getType() == FilterType.SQL) {
             return new SubscriptionData(
-                    topic, bounded(filter), SubscriptionData.SQL92, version, Set.of(), Set.of(), false);
+                    topic,
+                    bounded(filter),
+                    SubscriptionData.SQL92,
+                    version,
+                    Set.of(),
+                    Set.of(),
+                    false);
         }
         TagExpression tags = tags(filter);
         return new SubscriptionData(
@@ -62,7 +68,9 @@ public final class Subscriptions {
         } catch (MqException e) {
             throw new Refusal(
                     Code.ILLEGAL_FILTER_EXPRESSION,
-                    "filter " + Refusal.quoted(filter.getExpression()) + " names no tag: write 'A || B', or '*' for all");
+                    "filter "
+                            + Refusal.quoted(filter.getExpression())
+                            + " names no tag: write 'A || B', or '*' for all");
         }
     }
 

@@ -1,17 +1,17 @@
 package io.apogeemq.grpc.message;
 
-import com.google.protobuf.ByteString;
-import io.apogeemq.grpc.call.Client;
 import apache.rocketmq.v2.Code;
-import java.util.concurrent.CompletableFuture;
-import java.util.zip.GZIPInputStream;
-import java.io.IOException;
-import java.util.zip.InflaterInputStream;
-import java.io.InputStream;
-import io.apogeemq.grpc.status.Refusal;
-import com.google.protobuf.UnsafeByteOperations;
 import com.github.luben.zstd.ZstdException;
 import com.github.luben.zstd.ZstdInputStream;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.apogeemq.grpc.call.Client;
+import io.apogeemq.grpc.status.Refusal;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.concurrent.CompletableFuture;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.InflaterInputStream;
 import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4FrameInputStream;
 
@@ -34,14 +34,16 @@ public final class Bodies {
     private Bodies() {}
 
     /** The plain body; at once if it is small, else from another thread. */
-    public static CompletableFuture<ByteString> unpack(Client client, ByteString packed, int maxBytes) {
+    public static CompletableFuture<ByteString> unpack(
+            Client client, ByteString packed, int maxBytes) {
         int magic = magic(packed);
         if (packed.size() <= SMALL_BYTES && magic != ZSTD_MAGIC && magic != LZ4_MAGIC) {
             int limit = Math.min(SMALL_BYTES, maxBytes);
             try (InputStream in = open(packed)) {
                 byte[] plain = in.readNBytes(limit + 1);
                 if (plain.length <= limit) {
-                    return CompletableFuture.completedFuture(UnsafeByteOperations.unsafeWrap(plain));
+                    return CompletableFuture.completedFuture(
+                            UnsafeByteOperations.unsafeWrap(plain));
                 }
             } catch (IOException e) {
                 return CompletableFuture.failedFuture(damaged(e));

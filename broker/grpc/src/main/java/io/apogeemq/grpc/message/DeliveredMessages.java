@@ -1,22 +1,22 @@
 package io.apogeemq.grpc.message;
 
-import com.google.protobuf.ByteString;
-import io.apogeemq.grpc.call.Client;
-import java.util.concurrent.CompletableFuture;
 import apache.rocketmq.v2.Digest;
 import apache.rocketmq.v2.DigestType;
 import apache.rocketmq.v2.Encoding;
-import java.util.HexFormat;
 import apache.rocketmq.v2.Message;
-import java.security.MessageDigest;
-import io.apogeemq.common.message.MessageExt;
-import io.apogeemq.common.message.MessageProperties;
 import apache.rocketmq.v2.MessageType;
-import java.security.NoSuchAlgorithmException;
-import io.apogeemq.common.message.PropertyKeys;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.SystemProperties;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.grpc.call.Client;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Gives stored messages the form that SDKs read. Source: gRPC spec, "ReceiveMessage".
@@ -40,7 +40,8 @@ public final class DeliveredMessages {
     }
 
     /** The body as it was before it was compressed; see {@link Bodies}. */
-    public static CompletableFuture<ByteString> plainBody(Client client, MessageExt stored, int maxMessageBytes) {
+    public static CompletableFuture<ByteString> plainBody(
+            Client client, MessageExt stored, int maxMessageBytes) {
         ByteString body = UnsafeByteOperations.unsafeWrap(stored.body());
         return stored.isCompressed()
                 ? Bodies.unpack(client, body, Math.max(MIN_UNPACKED_LIMIT, maxMessageBytes))
@@ -51,16 +52,24 @@ public final class DeliveredMessages {
      * @param topic as the client has named it
      * @param system has what belongs to this delivery, such as the receipt
      */
-    public Message of(MessageExt stored, ByteString plainBody, Resource topic, SystemProperties.Builder system) {
+    public Message of(
+            MessageExt stored,
+            ByteString plainBody,
+            Resource topic,
+            SystemProperties.Builder system) {
         Message.Builder message = Message.newBuilder().setTopic(topic).setBody(plainBody);
         md5.update(plainBody.asReadOnlyByteBuffer());
         system.setMessageId(stored.msgId())
                 .setMessageType(type(stored.properties()))
                 .setBodyEncoding(Encoding.IDENTITY)
-                .setBodyDigest(Digest.newBuilder().setType(DigestType.MD5).setChecksum(DIGITS.formatHex(md5.digest())))
+                .setBodyDigest(
+                        Digest.newBuilder()
+                                .setType(DigestType.MD5)
+                                .setChecksum(DIGITS.formatHex(md5.digest())))
                 .setBornTimestamp(Times.timestamp(stored.bornTimestamp()))
                 .setStoreTimestamp(Times.timestamp(stored.storeTimestamp()))
-                .setStoreHost(stored.storeHost().getHostString() + ':' + stored.storeHost().getPort())
+                .setStoreHost(
+                        stored.storeHost().getHostString() + ':' + stored.storeHost().getPort())
                 .setQueueId(stored.queueId())
                 .setQueueOffset(stored.queueOffset())
                 .setDeliveryAttempt(stored.reconsumeTimes() + 1);
@@ -72,16 +81,20 @@ public final class DeliveredMessages {
     }
 
     /** Other reserved properties are left out, so an application can send on all that it gets. */
-    private static void add(String name, String value, Message.Builder message, SystemProperties.Builder system) {
+    private static void add(
+            String name, String value, Message.Builder message, SystemProperties.Builder system) {
         switch (name) {
             case PropertyKeys.TAGS -> system.setTag(value);
             case PropertyKeys.KEYS -> addKeys(value, system);
             case PropertyKeys.SHARDING_KEY -> system.setMessageGroup(value);
             case PropertyKeys.BORN_HOST -> system.setBornHost(value);
             case PropertyKeys.TRACE_CONTEXT -> system.setTraceContext(value);
-            case PropertyKeys.TIMER_DELIVER_MS, PropertyKeys.TIMER_OUT_MS -> addDeliveryTime(value, system);
-            case PropertyKeys.DLQ_ORIGIN_TOPIC -> system.getDeadLetterQueueBuilder().setTopic(value);
-            case PropertyKeys.DLQ_ORIGIN_MESSAGE_ID -> system.getDeadLetterQueueBuilder().setMessageId(value);
+            case PropertyKeys.TIMER_DELIVER_MS, PropertyKeys.TIMER_OUT_MS ->
+                    addDeliveryTime(value, system);
+            case PropertyKeys.DLQ_ORIGIN_TOPIC ->
+                    system.getDeadLetterQueueBuilder().setTopic(value);
+            case PropertyKeys.DLQ_ORIGIN_MESSAGE_ID ->
+                    system.getDeadLetterQueueBuilder().setMessageId(value);
             default -> {
                 if (!PropertyKeys.isReserved(name)) {
                     message.putUserProperties(name, value);

@@ -1,16 +1,17 @@
 package io.apogeemq.grpc.message;
 
-import com.google.protobuf.ByteString;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Encoding;
-import java.util.Map;
 import apache.rocketmq.v2.Message;
-import io.apogeemq.common.message.MessageProperties;
 import apache.rocketmq.v2.MessageType;
+import apache.rocketmq.v2.SystemProperties;
+import com.google.protobuf.ByteString;
+import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.grpc.status.Refusal;
-import apache.rocketmq.v2.SystemProperties;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.Map;
 
 /**
  * A message of a producer that has passed the checks, with the properties under which remoting clients
@@ -52,16 +53,24 @@ public record SentMessage(
         add(
                 properties,
                 PropertyKeys.BORN_HOST,
-                plain(system.getBornHost().isEmpty() ? sender : system.getBornHost(), Code.BAD_REQUEST, "born host"));
+                plain(
+                        system.getBornHost().isEmpty() ? sender : system.getBornHost(),
+                        Code.BAD_REQUEST,
+                        "born host"));
         if (!system.getTraceContext().isEmpty()) {
-            add(properties, PropertyKeys.TRACE_CONTEXT, plain(system.getTraceContext(), Code.BAD_REQUEST, "trace context"));
+            add(
+                    properties,
+                    PropertyKeys.TRACE_CONTEXT,
+                    plain(system.getTraceContext(), Code.BAD_REQUEST, "trace context"));
         }
         addOfType(type, message, properties);
         return new SentMessage(
                 system.getMessageId(),
                 type,
                 system.getMessageGroup(),
-                system.hasBornTimestamp() ? Times.millis(system.getBornTimestamp()) : System.currentTimeMillis(),
+                system.hasBornTimestamp()
+                        ? Times.millis(system.getBornTimestamp())
+                        : System.currentTimeMillis(),
                 bounded(properties.toString(), message),
                 message.getBody(),
                 system.getBodyEncoding() == Encoding.GZIP);
@@ -76,7 +85,10 @@ public record SentMessage(
     /** What the message has decides, because SDKs may leave the type out. */
     private static MessageType type(SystemProperties system) {
         MessageType named = system.getMessageType();
-        if (named == MessageType.LITE || named == MessageType.PRIORITY || system.hasPriority() || !system.getLiteTopic().isEmpty()) {
+        if (named == MessageType.LITE
+                || named == MessageType.PRIORITY
+                || system.hasPriority()
+                || !system.getLiteTopic().isEmpty()) {
             throw new Refusal(
                     Code.NOT_IMPLEMENTED,
                     "ApogeeMQ has no lite topics and no priorities: send the message without them");
@@ -92,7 +104,10 @@ public record SentMessage(
         if ((named == MessageType.FIFO && !isFifo) || (named == MessageType.DELAY && !isDelayed)) {
             throw new Refusal(
                     Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
-                    "a message of type " + named + " needs a " + (named == MessageType.FIFO ? "message group" : "delivery time"));
+                    "a message of type "
+                            + named
+                            + " needs a "
+                            + (named == MessageType.FIFO ? "message group" : "delivery time"));
         }
         if (isFifo || isDelayed) {
             return isFifo ? MessageType.FIFO : MessageType.DELAY;
@@ -102,12 +117,16 @@ public record SentMessage(
 
     private static void requireBody(ByteString body, int maxBytes) {
         if (body.isEmpty()) {
-            throw new Refusal(Code.MESSAGE_BODY_EMPTY, "the message has no body: send at least one byte");
+            throw new Refusal(
+                    Code.MESSAGE_BODY_EMPTY, "the message has no body: send at least one byte");
         }
         if (body.size() > maxBytes) {
             throw new Refusal(
                     Code.MESSAGE_BODY_TOO_LARGE,
-                    "the body has " + body.size() + " bytes, at most " + maxBytes
+                    "the body has "
+                            + body.size()
+                            + " bytes, at most "
+                            + maxBytes
                             + " are allowed: send less, or raise maxMessageSize");
         }
     }
@@ -118,7 +137,11 @@ public record SentMessage(
         if (id.isEmpty() || id.length() > MAX_ID_CHARS || id.indexOf(' ') >= 0) {
             throw new Refusal(
                     Code.ILLEGAL_MESSAGE_ID,
-                    "message id " + Refusal.quoted(id) + " must have 1 to " + MAX_ID_CHARS + " characters, and no space");
+                    "message id "
+                            + Refusal.quoted(id)
+                            + " must have 1 to "
+                            + MAX_ID_CHARS
+                            + " characters, and no space");
         }
         return plain(id, Code.ILLEGAL_MESSAGE_ID, "message id");
     }
@@ -127,20 +150,28 @@ public record SentMessage(
         if (user.size() > MAX_USER_PROPERTIES) {
             throw new Refusal(
                     Code.MESSAGE_PROPERTIES_TOO_LARGE,
-                    "the message has " + user.size() + " properties, at most " + MAX_USER_PROPERTIES + " are allowed");
+                    "the message has "
+                            + user.size()
+                            + " properties, at most "
+                            + MAX_USER_PROPERTIES
+                            + " are allowed");
         }
         for (Map.Entry<String, String> property : user.entrySet()) {
-            String name = plain(property.getKey(), Code.ILLEGAL_MESSAGE_PROPERTY_KEY, "property name");
+            String name =
+                    plain(property.getKey(), Code.ILLEGAL_MESSAGE_PROPERTY_KEY, "property name");
             if (PropertyKeys.isReserved(name)) {
                 throw new Refusal(
                         Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
-                        "property name " + Refusal.quoted(name) + " is reserved for the broker: use another one");
+                        "property name "
+                                + Refusal.quoted(name)
+                                + " is reserved for the broker: use another one");
             }
             String value = property.getValue();
             if (value.isEmpty() || hasControlCharacter(value)) {
                 throw new Refusal(
                         Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
-                        "the value of property " + Refusal.quoted(name)
+                        "the value of property "
+                                + Refusal.quoted(name)
                                 + " is empty or has a control character: leave it out, or encode it");
             }
             add(properties, name, value);
@@ -152,7 +183,9 @@ public record SentMessage(
         if (tag.indexOf('|') >= 0) {
             throw new Refusal(
                     Code.ILLEGAL_MESSAGE_TAG,
-                    "tag " + Refusal.quoted(tag) + " must not contain '|', which separates tags in filters");
+                    "tag "
+                            + Refusal.quoted(tag)
+                            + " must not contain '|', which separates tags in filters");
         }
         if (!tag.isEmpty()) {
             add(properties, PropertyKeys.TAGS, plain(tag, Code.ILLEGAL_MESSAGE_TAG, "tag"));
@@ -166,20 +199,31 @@ public record SentMessage(
     private static void addOfType(MessageType type, Message message, StringBuilder properties) {
         SystemProperties system = message.getSystemProperties();
         if (type == MessageType.FIFO) {
-            String group = plain(system.getMessageGroup(), Code.ILLEGAL_MESSAGE_GROUP, "message group");
+            String group =
+                    plain(system.getMessageGroup(), Code.ILLEGAL_MESSAGE_GROUP, "message group");
             if (group.getBytes(UTF_8).length > MAX_GROUP_BYTES) {
                 throw new Refusal(
                         Code.ILLEGAL_MESSAGE_GROUP,
-                        "message group " + Refusal.quoted(group) + " has more than " + MAX_GROUP_BYTES + " bytes");
+                        "message group "
+                                + Refusal.quoted(group)
+                                + " has more than "
+                                + MAX_GROUP_BYTES
+                                + " bytes");
             }
             add(properties, PropertyKeys.SHARDING_KEY, group);
         } else if (type == MessageType.DELAY) {
-            add(properties, PropertyKeys.TIMER_DELIVER_MS, Long.toString(Times.millis(system.getDeliveryTimestamp())));
+            add(
+                    properties,
+                    PropertyKeys.TIMER_DELIVER_MS,
+                    Long.toString(Times.millis(system.getDeliveryTimestamp())));
         } else if (type == MessageType.TRANSACTION) {
             add(properties, PropertyKeys.TRANSACTION_PREPARED, "true");
             add(properties, PropertyKeys.PRODUCER_GROUP, message.getTopic().getName());
             if (system.hasOrphanedTransactionRecoveryDuration()) {
-                add(properties, PropertyKeys.CHECK_IMMUNITY_TIME_IN_SECONDS, Long.toString(recoverySeconds(system)));
+                add(
+                        properties,
+                        PropertyKeys.CHECK_IMMUNITY_TIME_IN_SECONDS,
+                        Long.toString(recoverySeconds(system)));
             }
         }
     }
@@ -189,7 +233,10 @@ public record SentMessage(
         if (seconds < 0 || seconds > MAX_RECOVERY_SECONDS) {
             throw new Refusal(
                     Code.BAD_REQUEST,
-                    "the time before a transaction is checked is " + seconds + " s: use 0 to " + MAX_RECOVERY_SECONDS);
+                    "the time before a transaction is checked is "
+                            + seconds
+                            + " s: use 0 to "
+                            + MAX_RECOVERY_SECONDS);
         }
         return seconds;
     }
@@ -207,10 +254,13 @@ public record SentMessage(
         for (Map.Entry<String, String> property : message.getUserPropertiesMap().entrySet()) {
             bytes += (property.getKey() + property.getValue()).getBytes(UTF_8).length;
         }
-        if (bytes > MAX_PROPERTY_BYTES || properties.getBytes(UTF_8).length > MessageProperties.MAX_BYTES) {
+        if (bytes > MAX_PROPERTY_BYTES
+                || properties.getBytes(UTF_8).length > MessageProperties.MAX_BYTES) {
             throw new Refusal(
                     Code.MESSAGE_PROPERTIES_TOO_LARGE,
-                    "properties, tag and keys have more than " + MAX_PROPERTY_BYTES + " bytes: move some into the body");
+                    "properties, tag and keys have more than "
+                            + MAX_PROPERTY_BYTES
+                            + " bytes: move some into the body");
         }
         return properties;
     }
@@ -218,7 +268,9 @@ public record SentMessage(
     /** Control characters separate the stored properties, so one in a text could add any other. */
     private static String plain(String text, Code code, String what) {
         if (text.isBlank() || hasControlCharacter(text)) {
-            throw new Refusal(code, what + ' ' + Refusal.quoted(text) + " is blank or has a control character");
+            throw new Refusal(
+                    code,
+                    what + ' ' + Refusal.quoted(text) + " is blank or has a control character");
         }
         return text;
     }
@@ -233,6 +285,10 @@ public record SentMessage(
     }
 
     private static void add(StringBuilder properties, String name, String value) {
-        properties.append(name).append(MessageProperties.NAME_END).append(value).append(MessageProperties.VALUE_END);
+        properties
+                .append(name)
+                .append(MessageProperties.NAME_END)
+                .append(value)
+                .append(MessageProperties.VALUE_END);
     }
 }

@@ -18,7 +18,8 @@ public final class Times {
     }
 
     private static long millis(long seconds, int nanos) {
-        return 1000 * Math.max(-MAX_SECONDS, Math.min(MAX_SECONDS, seconds)) + nanos / NANOS_OF_A_MILLI;
+        return 1000 * Math.max(-MAX_SECONDS, Math.min(MAX_SECONDS, seconds))
+                + nanos / NANOS_OF_A_MILLI;
     }
 
     public static Timestamp timestamp(long millis) {

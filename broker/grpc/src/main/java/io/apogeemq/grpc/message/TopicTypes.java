@@ -1,13 +1,17 @@
 package io.apogeemq.grpc.message;
 
-import java.util.List;
 import apache.rocketmq.v2.MessageType;
 import io.apogeemq.common.topic.TopicConfig;
+import java.util.List;
 
 /** The kinds of messages that a topic takes, by its attribute {@code message.type}. */
 public final class TopicTypes {
     private static final List<MessageType> ALL =
-            List.of(MessageType.NORMAL, MessageType.FIFO, MessageType.DELAY, MessageType.TRANSACTION);
+            List.of(
+                    MessageType.NORMAL,
+                    MessageType.FIFO,
+                    MessageType.DELAY,
+                    MessageType.TRANSACTION);
 
     private TopicTypes() {}
 

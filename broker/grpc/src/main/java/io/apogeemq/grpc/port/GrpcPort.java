@@ -1,20 +1,20 @@
 package io.apogeemq.grpc.port;
 
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.LogThrottle;
+import io.apogeemq.remoting.server.ConnectionLimit;
 import io.apogeemq.remoting.server.PortUnavailable;
-import java.util.concurrent.atomic.AtomicInteger;
+import io.apogeemq.remoting.transport.Channels;
+import io.apogeemq.remoting.transport.EventLoops;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.apogeemq.remoting.transport.Channels;
-import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.remoting.server.ConnectionLimit;
-import java.util.function.Consumer;
-import java.time.Duration;
-import io.apogeemq.remoting.transport.EventLoops;
 import java.net.InetSocketAddress;
-import io.apogeemq.common.concurrent.LogThrottle;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +48,8 @@ public final class GrpcPort implements AutoCloseable {
                         .bind(address)
                         .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw new PortUnavailable(address.getHostString(), address.getPort(), "grpcServerPort", bound.cause());
+            throw new PortUnavailable(
+                    address.getHostString(), address.getPort(), "grpcServerPort", bound.cause());
         }
         this.listening = bound.channel();
     }

@@ -1,22 +1,22 @@
 package io.apogeemq.grpc.receive;
 
-import io.apogeemq.remoting.protocol.pop.AckMessageRequestHeader;
+import apache.rocketmq.v2.Code;
 import com.google.protobuf.ByteString;
 import io.apogeemq.grpc.call.Call;
+import io.apogeemq.grpc.call.Request;
+import io.apogeemq.grpc.cluster.Destination;
+import io.apogeemq.grpc.cluster.Target;
+import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.pop.AckMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pop.ChangeInvisibleTimeRequestHeader;
 import io.apogeemq.remoting.protocol.pop.ChangeInvisibleTimeResponseHeader;
-import apache.rocketmq.v2.Code;
-import java.util.concurrent.CompletableFuture;
-import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
-import io.apogeemq.grpc.cluster.Destination;
-import java.time.Duration;
-import java.util.function.Function;
 import io.apogeemq.remoting.protocol.pop.Receipt;
-import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.grpc.call.Request;
-import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.grpc.status.Statuses;
-import io.apogeemq.grpc.cluster.Target;
+import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The requests about the leases that a group has in a topic. Each goes to the master that its receipt names. */
 record Leases(Call call, String group, String topic) {
@@ -54,24 +54,40 @@ record Leases(Call call, String group, String topic) {
      */
     void giveBack(Target master, Receipt receipt) {
         var header = ChangeInvisibleTimeRequestHeader.givingBack(group, topic, receipt);
-        call.ask(master.address(), Request.repeatable(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, header), answer -> null);
+        call.ask(
+                master.address(),
+                Request.repeatable(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, header),
+                answer -> null);
     }
 
     /** Copies a message to the group's dead letters, and then acknowledges it. */
     CompletableFuture<Void> deadLetter(ReceiptHandle handle, String messageId) {
         var header =
                 new ConsumerSendMsgBackRequestHeader(
-                        handle.physicalOffset(), group, TO_DEAD_LETTERS, messageId, topic, false, -1);
+                        handle.physicalOffset(),
+                        group,
+                        TO_DEAD_LETTERS,
+                        messageId,
+                        topic,
+                        false,
+                        -1);
         Receipt receipt = handle.receipt();
         // The change refuses a receipt that holds no message, which a copy would not.
         return change(receipt, Duration.ofMinutes(1).toMillis(), false)
                 .thenCompose(
                         held ->
-                                send(held, Request.once(RequestCode.CONSUMER_SEND_MSG_BACK, header, ByteString.EMPTY), answer -> held))
+                                send(
+                                        held,
+                                        Request.once(
+                                                RequestCode.CONSUMER_SEND_MSG_BACK,
+                                                header,
+                                                ByteString.EMPTY),
+                                        answer -> held))
                 .thenCompose(this::ack);
     }
 
-    private <T> CompletableFuture<T> send(Receipt receipt, Request request, Function<RemotingCommand, T> read) {
+    private <T> CompletableFuture<T> send(
+            Receipt receipt, Request request, Function<RemotingCommand, T> read) {
         return call.forward(
                 topic,
                 Destination.masterOf(receipt.brokerName(), Code.INVALID_RECEIPT_HANDLE),

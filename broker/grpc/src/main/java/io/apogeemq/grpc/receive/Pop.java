@@ -1,19 +1,19 @@
 package io.apogeemq.grpc.receive;
 
-import com.google.protobuf.ByteString;
 import apache.rocketmq.v2.Code;
-import io.apogeemq.common.message.MessageExt;
-import io.apogeemq.grpc.status.Names;
-import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
-import io.apogeemq.common.message.PropertyKeys;
 import apache.rocketmq.v2.ReceiveMessageRequest;
-import io.apogeemq.grpc.status.Refusal;
-import io.apogeemq.grpc.call.Request;
-import io.apogeemq.remoting.code.RequestCode;
 import apache.rocketmq.v2.Resource;
-import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
+import com.google.protobuf.ByteString;
+import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.grpc.call.Request;
 import io.apogeemq.grpc.group.Subscriptions;
 import io.apogeemq.grpc.message.Times;
+import io.apogeemq.grpc.status.Names;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
+import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
 
 /**
  * A ReceiveMessage request that has passed the checks.
@@ -46,15 +46,24 @@ record Pop(
     /** @throws Refusal with the code of the part that is wrong */
     static Pop of(ReceiveMessageRequest request) {
         Resource topic = request.getMessageQueue().getTopic();
-        long waitMillis = request.hasLongPollingTimeout() ? Times.millis(request.getLongPollingTimeout()) : USUAL_WAIT_MILLIS;
+        long waitMillis =
+                request.hasLongPollingTimeout()
+                        ? Times.millis(request.getLongPollingTimeout())
+                        : USUAL_WAIT_MILLIS;
         if (waitMillis < 0) {
-            throw new Refusal(Code.ILLEGAL_POLLING_TIME, "the time to wait is " + waitMillis + " ms: use 0 or more");
+            throw new Refusal(
+                    Code.ILLEGAL_POLLING_TIME,
+                    "the time to wait is " + waitMillis + " ms: use 0 or more");
         }
         if (request.getBatchSize() < 1) {
-            throw new Refusal(Code.BAD_REQUEST, "the batch size is " + request.getBatchSize() + ": ask for 1 or more");
+            throw new Refusal(
+                    Code.BAD_REQUEST,
+                    "the batch size is " + request.getBatchSize() + ": ask for 1 or more");
         }
         if (request.getAttemptId().length() > MAX_ATTEMPT_ID_CHARS) {
-            throw new Refusal(Code.BAD_REQUEST, "the attempt id has more than " + MAX_ATTEMPT_ID_CHARS + " characters");
+            throw new Refusal(
+                    Code.BAD_REQUEST,
+                    "the attempt id has more than " + MAX_ATTEMPT_ID_CHARS + " characters");
         }
         return new Pop(
                 Names.group(request.getGroup()),
@@ -62,7 +71,9 @@ record Pop(
                 request.getMessageQueue().getBroker().getName(),
                 Subscriptions.of(Names.topic(topic), request.getFilterExpression()),
                 Math.min(request.getBatchSize(), PopMessageRequestHeader.MAX_MESSAGES),
-                request.getAutoRenew() ? HELD_MILLIS : Settlements.invisibleMillis(request.getInvisibleDuration(), 1),
+                request.getAutoRenew()
+                        ? HELD_MILLIS
+                        : Settlements.invisibleMillis(request.getInvisibleDuration(), 1),
                 request.getAutoRenew(),
                 Math.min(waitMillis, MAX_WAIT_MILLIS),
                 request.getAttemptId());
@@ -90,6 +101,7 @@ record Pop(
 
     /** Masters compare only the hashes of tags, and SDKs don't filter again. */
     boolean wants(MessageExt message) {
-        return filter.tagsSet().isEmpty() || filter.tagsSet().contains(message.properties().getOr(PropertyKeys.TAGS, ""));
+        return filter.tagsSet().isEmpty()
+                || filter.tagsSet().contains(message.properties().getOr(PropertyKeys.TAGS, ""));
     }
 }

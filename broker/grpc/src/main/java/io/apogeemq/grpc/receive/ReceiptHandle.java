@@ -2,9 +2,9 @@ package io.apogeemq.grpc.receive;
 
 import apache.rocketmq.v2.Code;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import io.apogeemq.remoting.protocol.pop.Receipt;
-import io.apogeemq.grpc.status.Refusal;
 
 /**
  * What an SDK passes back to name a delivery: the text of the master's receipt, a space, and the position
@@ -23,14 +23,16 @@ record ReceiptHandle(Receipt receipt, long physicalOffset) {
         try {
             if (space > 0 && text.length() <= MAX_CHARS) {
                 return new ReceiptHandle(
-                        Receipt.parse(text.substring(0, space)), Long.parseLong(text, space + 1, text.length(), 10));
+                        Receipt.parse(text.substring(0, space)),
+                        Long.parseLong(text, space + 1, text.length(), 10));
             }
         } catch (MqException | NumberFormatException e) {
             // refused below, like one of the wrong length
         }
         throw new Refusal(
                 Code.INVALID_RECEIPT_HANDLE,
-                Refusal.quoted(text) + " is no receipt handle: pass on the one that came with the message");
+                Refusal.quoted(text)
+                        + " is no receipt handle: pass on the one that came with the message");
     }
 
     String text() {

@@ -1,35 +1,35 @@
 package io.apogeemq.grpc.receive;
 
-import java.util.ArrayList;
-import com.google.protobuf.ByteString;
-import io.apogeemq.grpc.call.Call;
 import apache.rocketmq.v2.Code;
-import java.util.concurrent.CompletableFuture;
-import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
-import io.apogeemq.grpc.message.DeliveredMessages;
-import io.apogeemq.grpc.cluster.Destination;
-import java.time.Duration;
-import java.util.concurrent.Future;
-import io.apogeemq.grpc.group.Groups;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.ReceiveMessageResponse;
-import io.apogeemq.grpc.status.Refusal;
-import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.grpc.call.Responses;
 import apache.rocketmq.v2.Status;
-import io.apogeemq.grpc.status.Statuses;
-import io.apogeemq.grpc.call.StreamHandler;
-import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
-import io.apogeemq.grpc.group.Subscriptions;
 import apache.rocketmq.v2.SystemProperties;
+import com.google.protobuf.ByteString;
+import io.apogeemq.grpc.call.Call;
+import io.apogeemq.grpc.call.Responses;
+import io.apogeemq.grpc.call.StreamHandler;
+import io.apogeemq.grpc.cluster.Destination;
 import io.apogeemq.grpc.cluster.Target;
-import java.util.concurrent.TimeUnit;
+import io.apogeemq.grpc.group.Groups;
+import io.apogeemq.grpc.group.Subscriptions;
+import io.apogeemq.grpc.message.DeliveredMessages;
 import io.apogeemq.grpc.message.Times;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
+import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
+import io.apogeemq.remoting.protocol.pop.PoppedMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One ReceiveMessage call: pops at a master, then sends the status, the messages and the time of delivery.
@@ -85,7 +85,8 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
                                         target ->
                                                 pop.request(
                                                         group.consumeMessageOrderly(),
-                                                        TimeUnit.NANOSECONDS.toMillis(waitEndNanos - System.nanoTime()),
+                                                        TimeUnit.NANOSECONDS.toMillis(
+                                                                waitEndNanos - System.nanoTime()),
                                                         call.millisLeft()),
                                         this::popped))
                 .whenComplete(
@@ -102,7 +103,8 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
     }
 
     private Void popped(Target from, RemotingCommand answer) {
-        if (answer.code() == ResponseCode.POLLING_TIMEOUT || answer.code() == ResponseCode.PULL_NOT_FOUND) {
+        if (answer.code() == ResponseCode.POLLING_TIMEOUT
+                || answer.code() == ResponseCode.PULL_NOT_FOUND) {
             subscribe();
             throw NOTHING;
         }
@@ -150,7 +152,8 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
             call.charge().remove(unpackedBytes);
             unpackedBytes = 0;
             CompletableFuture<ByteString> body =
-                    DeliveredMessages.plainBody(call.client(), leased.get(sent).message(), maxMessageBytes);
+                    DeliveredMessages.plainBody(
+                            call.client(), leased.get(sent).message(), maxMessageBytes);
             boolean isLater = !body.isDone();
             isUnpacking = isLater;
             body.whenComplete(
@@ -224,7 +227,12 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
                                         watchProgress();
                                     } else {
                                         giveBackFrom(0);
-                                        out.fail(new Refusal(Code.REQUEST_TIMEOUT, "the client has read nothing for " + STALL.toSeconds() + " s"));
+                                        out.fail(
+                                                new Refusal(
+                                                        Code.REQUEST_TIMEOUT,
+                                                        "the client has read nothing for "
+                                                                + STALL.toSeconds()
+                                                                + " s"));
                                     }
                                 },
                                 STALL.toMillis(),

@@ -4,23 +4,23 @@ import apache.rocketmq.v2.AckMessageEntry;
 import apache.rocketmq.v2.AckMessageRequest;
 import apache.rocketmq.v2.AckMessageResponse;
 import apache.rocketmq.v2.AckMessageResultEntry;
-import java.util.ArrayList;
-import io.apogeemq.grpc.call.Call;
 import apache.rocketmq.v2.ChangeInvisibleDurationRequest;
 import apache.rocketmq.v2.ChangeInvisibleDurationResponse;
 import apache.rocketmq.v2.Code;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
 import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueRequest;
 import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueResponse;
-import io.apogeemq.grpc.call.Futures;
-import java.util.List;
-import io.apogeemq.grpc.status.Names;
-import io.apogeemq.remoting.protocol.pop.Receipt;
-import io.apogeemq.grpc.status.Refusal;
 import apache.rocketmq.v2.Status;
-import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.grpc.call.Call;
+import io.apogeemq.grpc.call.Futures;
 import io.apogeemq.grpc.message.Times;
+import io.apogeemq.grpc.status.Names;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.remoting.protocol.pop.Receipt;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** What a consumer says about a message that it has received: done, later, or never. */
 public final class Settlements {
@@ -33,12 +33,17 @@ public final class Settlements {
 
     /** Handles AckMessage. */
     public static CompletableFuture<AckMessageResponse> ack(Call call, AckMessageRequest request) {
-        var leases = new Leases(call, Names.group(request.getGroup()), Names.topic(request.getTopic()));
+        var leases =
+                new Leases(call, Names.group(request.getGroup()), Names.topic(request.getTopic()));
         int count = request.getEntriesCount();
         if (count == 0 || count > MAX_ENTRIES) {
             throw new Refusal(
                     Code.BAD_REQUEST,
-                    "the request has " + count + " entries: acknowledge 1 to " + MAX_ENTRIES + " at once");
+                    "the request has "
+                            + count
+                            + " entries: acknowledge 1 to "
+                            + MAX_ENTRIES
+                            + " at once");
         }
         call.charge().add((long) count * BYTES_OF_AN_ENTRY);
         List<CompletableFuture<Status>> statuses = new ArrayList<>(count);
@@ -51,14 +56,19 @@ public final class Settlements {
     private static CompletableFuture<Status> ack(Leases leases, AckMessageEntry entry) {
         try {
             return leases.ack(ReceiptHandle.parse(entry.getReceiptHandle()).receipt())
-                    .handle((done, failure) -> failure == null ? Statuses.OK : Statuses.refusal(failure).status());
+                    .handle(
+                            (done, failure) ->
+                                    failure == null
+                                            ? Statuses.OK
+                                            : Statuses.refusal(failure).status());
         } catch (Refusal e) {
             return CompletableFuture.completedFuture(e.status());
         }
     }
 
     private static AckMessageResponse response(AckMessageRequest request, List<Status> statuses) {
-        AckMessageResponse.Builder response = AckMessageResponse.newBuilder().setStatus(Statuses.ofAll(statuses));
+        AckMessageResponse.Builder response =
+                AckMessageResponse.newBuilder().setStatus(Statuses.ofAll(statuses));
         for (int i = 0; i < statuses.size(); i++) {
             response.addEntries(
                     AckMessageResultEntry.newBuilder()
@@ -73,12 +83,18 @@ public final class Settlements {
     /** Handles ChangeInvisibleDuration, which is also how a push consumer retries. */
     public static CompletableFuture<ChangeInvisibleDurationResponse> change(
             Call call, ChangeInvisibleDurationRequest request) {
-        var leases = new Leases(call, Names.group(request.getGroup()), Names.topic(request.getTopic()));
+        var leases =
+                new Leases(call, Names.group(request.getGroup()), Names.topic(request.getTopic()));
         ReceiptHandle handle = ReceiptHandle.parse(request.getReceiptHandle());
-        ChangeInvisibleDurationResponse.Builder response = ChangeInvisibleDurationResponse.newBuilder();
+        ChangeInvisibleDurationResponse.Builder response =
+                ChangeInvisibleDurationResponse.newBuilder();
         CompletableFuture<Receipt> changed;
         try {
-            changed = leases.change(handle.receipt(), invisibleMillis(request.getInvisibleDuration(), 0), request.getSuspend());
+            changed =
+                    leases.change(
+                            handle.receipt(),
+                            invisibleMillis(request.getInvisibleDuration(), 0),
+                            request.getSuspend());
         } catch (Refusal e) {
             changed = CompletableFuture.failedFuture(e);
         }
@@ -87,7 +103,9 @@ public final class Settlements {
                 (receipt, failure) ->
                         failure == null
                                 ? response.setStatus(Statuses.OK)
-                                        .setReceiptHandle(new ReceiptHandle(receipt, handle.physicalOffset()).text())
+                                        .setReceiptHandle(
+                                                new ReceiptHandle(receipt, handle.physicalOffset())
+                                                        .text())
                                         .build()
                                 : response.setStatus(Statuses.refusal(failure).status())
                                         .setReceiptHandle(request.getReceiptHandle())
@@ -102,7 +120,10 @@ public final class Settlements {
                 .handle(
                         (done, failure) ->
                                 ForwardMessageToDeadLetterQueueResponse.newBuilder()
-                                        .setStatus(failure == null ? Statuses.OK : Statuses.refusal(failure).status())
+                                        .setStatus(
+                                                failure == null
+                                                        ? Statuses.OK
+                                                        : Statuses.refusal(failure).status())
                                         .build());
     }
 
@@ -111,7 +132,13 @@ public final class Settlements {
         if (millis < minMillis || millis > MAX_INVISIBLE.toMillis()) {
             throw new Refusal(
                     Code.ILLEGAL_INVISIBLE_TIME,
-                    "the invisible time is " + millis + " ms: use " + minMillis + " ms to " + MAX_INVISIBLE.toHours() + " hours");
+                    "the invisible time is "
+                            + millis
+                            + " ms: use "
+                            + minMillis
+                            + " ms to "
+                            + MAX_INVISIBLE.toHours()
+                            + " hours");
         }
         return millis;
     }

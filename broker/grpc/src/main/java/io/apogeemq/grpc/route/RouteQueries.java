@@ -1,26 +1,26 @@
 package io.apogeemq.grpc.route;
 
 import apache.rocketmq.v2.Broker;
-import io.apogeemq.grpc.call.Call;
 import apache.rocketmq.v2.Code;
-import java.util.concurrent.CompletableFuture;
 import apache.rocketmq.v2.Endpoints;
-import io.apogeemq.grpc.group.Groups;
 import apache.rocketmq.v2.MessageQueue;
-import io.apogeemq.grpc.status.Names;
+import apache.rocketmq.v2.Permission;
 import apache.rocketmq.v2.QueryAssignmentRequest;
 import apache.rocketmq.v2.QueryAssignmentResponse;
 import apache.rocketmq.v2.QueryRouteRequest;
 import apache.rocketmq.v2.QueryRouteResponse;
-import io.apogeemq.grpc.status.Refusal;
 import apache.rocketmq.v2.Resource;
-import io.apogeemq.grpc.cluster.Route;
-import io.apogeemq.grpc.status.Statuses;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.grpc.message.TopicTypes;
+import io.apogeemq.grpc.call.Call;
+import io.apogeemq.grpc.cluster.Route;
 import io.apogeemq.grpc.cluster.Route.Holder;
-import apache.rocketmq.v2.Permission;
+import io.apogeemq.grpc.group.Groups;
+import io.apogeemq.grpc.message.TopicTypes;
+import io.apogeemq.grpc.status.Names;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.grpc.status.Statuses;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Tells clients the queues of a topic. Every broker has the endpoints of the request, so a client stays
@@ -32,28 +32,40 @@ public final class RouteQueries {
     private RouteQueries() {}
 
     /** Handles QueryRoute. */
-    public static CompletableFuture<QueryRouteResponse> route(Call call, QueryRouteRequest request) {
+    public static CompletableFuture<QueryRouteResponse> route(
+            Call call, QueryRouteRequest request) {
         String topic = Names.topic(request.getTopic());
         Endpoints endpoints = checked(request.getEndpoints());
         return call.freshTopic(topic)
                 .thenCompose(
                         config ->
                                 call.freshRoute(topic)
-                                        .thenApply(route -> route(route, config, request.getTopic(), endpoints)));
+                                        .thenApply(
+                                                route ->
+                                                        route(
+                                                                route,
+                                                                config,
+                                                                request.getTopic(),
+                                                                endpoints)));
     }
 
-    private static QueryRouteResponse route(Route route, TopicConfig config, Resource topic, Endpoints endpoints) {
+    private static QueryRouteResponse route(
+            Route route, TopicConfig config, Resource topic, Endpoints endpoints) {
         if (route.isAbsent()) {
-            throw new Refusal(Code.TOPIC_NOT_FOUND, "topic '" + route.topic() + "' has just been deleted");
+            throw new Refusal(
+                    Code.TOPIC_NOT_FOUND, "topic '" + route.topic() + "' has just been deleted");
         }
-        QueryRouteResponse.Builder response = QueryRouteResponse.newBuilder().setStatus(Statuses.OK);
+        QueryRouteResponse.Builder response =
+                QueryRouteResponse.newBuilder().setStatus(Statuses.OK);
         for (Holder holder : route.offered()) {
             MessageQueue.Builder queue =
-                    queue(topic, holder, endpoints).addAllAcceptMessageTypes(TopicTypes.acceptedBy(config));
+                    queue(topic, holder, endpoints)
+                            .addAllAcceptMessageTypes(TopicTypes.acceptedBy(config));
             // One queue without permissions, since SDKs take an empty route for a missing topic.
             int queues = Math.max(1, Math.max(holder.readQueues(), holder.writeQueues()));
             for (int id = 0; id < queues; id++) {
-                response.addMessageQueues(queue.setId(id).setPermission(permission(holder, id)).build());
+                response.addMessageQueues(
+                        queue.setId(id).setPermission(permission(holder, id)).build());
             }
         }
         return response.build();
@@ -63,7 +75,8 @@ public final class RouteQueries {
      * Handles QueryAssignment. Any member may pop any queue. An orderly group gets an assignment for each
      * queue, because its SDK consumes the messages of one assignment one after the other.
      */
-    public static CompletableFuture<QueryAssignmentResponse> assignment(Call call, QueryAssignmentRequest request) {
+    public static CompletableFuture<QueryAssignmentResponse> assignment(
+            Call call, QueryAssignmentRequest request) {
         String topic = Names.topic(request.getTopic());
         String group = Names.group(request.getGroup());
         Endpoints endpoints = checked(request.getEndpoints());
@@ -72,24 +85,35 @@ public final class RouteQueries {
                 .thenCompose(
                         config ->
                                 call.route(topic)
-                                        .thenApply(route -> assignment(route, config, request.getTopic(), endpoints)));
+                                        .thenApply(
+                                                route ->
+                                                        assignment(
+                                                                route,
+                                                                config,
+                                                                request.getTopic(),
+                                                                endpoints)));
     }
 
     private static QueryAssignmentResponse assignment(
             Route route, SubscriptionGroupConfig group, Resource topic, Endpoints endpoints) {
-        QueryAssignmentResponse.Builder response = QueryAssignmentResponse.newBuilder().setStatus(Statuses.OK);
+        QueryAssignmentResponse.Builder response =
+                QueryAssignmentResponse.newBuilder().setStatus(Statuses.OK);
         boolean isOrderly = group.consumeMessageOrderly();
         for (Holder holder : route.offered()) {
-            MessageQueue.Builder queue = queue(topic, holder, endpoints).setPermission(Permission.READ_WRITE);
+            MessageQueue.Builder queue =
+                    queue(topic, holder, endpoints).setPermission(Permission.READ_WRITE);
             int assignments = isOrderly ? holder.readQueues() : Math.min(1, holder.readQueues());
             for (int id = 0; id < assignments; id++) {
-                response.addAssignmentsBuilder().setMessageQueue(queue.setId(isOrderly ? id : ANY_QUEUE).build());
+                response.addAssignmentsBuilder()
+                        .setMessageQueue(queue.setId(isOrderly ? id : ANY_QUEUE).build());
             }
         }
         if (response.getAssignmentsCount() == 0) {
             throw new Refusal(
                     Code.FORBIDDEN,
-                    "topic '" + route.topic() + "' has no readable queue: see the permission in 'mqadmin topicRoute'");
+                    "topic '"
+                            + route.topic()
+                            + "' has no readable queue: see the permission in 'mqadmin topicRoute'");
         }
         return response.build();
     }

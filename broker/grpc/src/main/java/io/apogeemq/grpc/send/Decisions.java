@@ -1,36 +1,40 @@
 package io.apogeemq.grpc.send;
 
-import io.apogeemq.grpc.call.Call;
 import apache.rocketmq.v2.Code;
-import java.util.concurrent.CompletableFuture;
-import io.apogeemq.grpc.cluster.Destination;
 import apache.rocketmq.v2.EndTransactionRequest;
-import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
 import apache.rocketmq.v2.EndTransactionResponse;
-import io.apogeemq.grpc.status.Names;
-import io.apogeemq.remoting.protocol.send.RecallHandle;
 import apache.rocketmq.v2.RecallMessageRequest;
-import io.apogeemq.remoting.protocol.send.RecallMessageRequestHeader;
 import apache.rocketmq.v2.RecallMessageResponse;
-import io.apogeemq.remoting.protocol.send.RecallMessageResponseHeader;
-import io.apogeemq.grpc.status.Refusal;
-import io.apogeemq.remoting.command.RemotingCommand;
+import apache.rocketmq.v2.TransactionSource;
+import io.apogeemq.grpc.call.Call;
 import io.apogeemq.grpc.call.Request;
+import io.apogeemq.grpc.cluster.Destination;
+import io.apogeemq.grpc.status.Names;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.grpc.status.Statuses;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.grpc.status.Statuses;
-import apache.rocketmq.v2.TransactionSource;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.send.RecallHandle;
+import io.apogeemq.remoting.protocol.send.RecallMessageRequestHeader;
+import io.apogeemq.remoting.protocol.send.RecallMessageResponseHeader;
+import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
+import java.util.concurrent.CompletableFuture;
 
 /** What a producer decides about a message that waits at a master: commit, rollback and recall. */
 public final class Decisions {
     private Decisions() {}
 
     /** Handles EndTransaction. */
-    public static CompletableFuture<EndTransactionResponse> endTransaction(Call call, EndTransactionRequest request) {
+    public static CompletableFuture<EndTransactionResponse> endTransaction(
+            Call call, EndTransactionRequest request) {
         String topic = Names.topic(request.getTopic());
         TransactionId id = TransactionId.parse(request.getTransactionId());
-        if (request.getMessageId().isEmpty()) { // the master checks with it that the offsets are still right
-            throw new Refusal(Code.ILLEGAL_MESSAGE_ID, "the end of a transaction needs the id of its message");
+        if (request.getMessageId()
+                .isEmpty()) { // the master checks with it that the offsets are still right
+            throw new Refusal(
+                    Code.ILLEGAL_MESSAGE_ID,
+                    "the end of a transaction needs the id of its message");
         }
         var header =
                 new EndTransactionRequestHeader(
@@ -41,7 +45,8 @@ public final class Decisions {
                         switch (request.getResolution()) {
                             case COMMIT -> EndTransactionRequestHeader.COMMIT;
                             case ROLLBACK -> EndTransactionRequestHeader.ROLLBACK;
-                            case TRANSACTION_RESOLUTION_UNSPECIFIED, UNRECOGNIZED -> EndTransactionRequestHeader.UNKNOWN;
+                            case TRANSACTION_RESOLUTION_UNSPECIFIED, UNRECOGNIZED ->
+                                    EndTransactionRequestHeader.UNKNOWN;
                         },
                         request.getSource() == TransactionSource.SOURCE_SERVER_CHECK,
                         request.getMessageId(),
@@ -67,7 +72,8 @@ public final class Decisions {
     }
 
     /** Handles RecallMessage. */
-    public static CompletableFuture<RecallMessageResponse> recall(Call call, RecallMessageRequest request) {
+    public static CompletableFuture<RecallMessageResponse> recall(
+            Call call, RecallMessageRequest request) {
         String topic = Names.topic(request.getTopic());
         RecallHandle handle =
                 RecallHandle.parse(request.getRecallHandle())

@@ -1,36 +1,36 @@
 package io.apogeemq.grpc.send;
 
-import java.util.ArrayList;
-import io.apogeemq.common.message.BatchEncoder;
-import io.apogeemq.grpc.message.Bodies;
-import com.google.protobuf.ByteString;
-import io.apogeemq.grpc.call.Call;
 import apache.rocketmq.v2.Code;
-import java.util.concurrent.CompletableFuture;
-import io.apogeemq.remoting.protocol.send.DedupFields;
-import io.apogeemq.grpc.cluster.Destination;
-import java.util.List;
 import apache.rocketmq.v2.Message;
+import apache.rocketmq.v2.MessageType;
+import apache.rocketmq.v2.SendMessageRequest;
+import apache.rocketmq.v2.SendMessageResponse;
+import apache.rocketmq.v2.SendResultEntry;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.apogeemq.common.message.BatchEncoder;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.message.MessageProperties;
-import apache.rocketmq.v2.MessageType;
+import io.apogeemq.common.message.TransactionType;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.grpc.call.Call;
+import io.apogeemq.grpc.call.Request;
+import io.apogeemq.grpc.cluster.Destination;
+import io.apogeemq.grpc.cluster.Target;
+import io.apogeemq.grpc.message.Bodies;
+import io.apogeemq.grpc.message.SentMessage;
+import io.apogeemq.grpc.message.TopicTypes;
 import io.apogeemq.grpc.status.Names;
 import io.apogeemq.grpc.status.Refusal;
-import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.grpc.call.Request;
-import io.apogeemq.remoting.code.RequestCode;
-import apache.rocketmq.v2.SendMessageRequest;
-import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
-import apache.rocketmq.v2.SendMessageResponse;
-import io.apogeemq.remoting.protocol.send.SendMessageResponseHeader;
-import apache.rocketmq.v2.SendResultEntry;
-import io.apogeemq.grpc.message.SentMessage;
 import io.apogeemq.grpc.status.Statuses;
-import io.apogeemq.grpc.cluster.Target;
-import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.grpc.message.TopicTypes;
-import io.apogeemq.common.message.TransactionType;
-import com.google.protobuf.UnsafeByteOperations;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.send.DedupFields;
+import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
+import io.apogeemq.remoting.protocol.send.SendMessageResponseHeader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Handles SendMessage. The request names no broker, so the queue is chosen here. Several messages are
@@ -59,7 +59,8 @@ public final class Sends {
                         config ->
                                 TopicTypes.acceptedBy(config).contains(type)
                                         ? CompletableFuture.completedFuture(config)
-                                        : call.freshTopic(topic)) // its type may have just been changed
+                                        : call.freshTopic(
+                                                topic)) // its type may have just been changed
                 .thenCompose(
                         config -> {
                             requireAccepted(config, type);
@@ -74,13 +75,19 @@ public final class Sends {
         if (count == 0 || count > MAX_MESSAGES) {
             throw new Refusal(
                     count == 0 ? Code.MESSAGE_CORRUPTED : Code.PAYLOAD_TOO_LARGE,
-                    "the request has " + count + " messages: send 1 to " + MAX_MESSAGES + " at once");
+                    "the request has "
+                            + count
+                            + " messages: send 1 to "
+                            + MAX_MESSAGES
+                            + " at once");
         }
         String topic = Names.topic(request.getMessages(0).getTopic());
         List<SentMessage> messages = new ArrayList<>(count);
         for (Message message : request.getMessagesList()) {
             if (!message.getTopic().getName().equals(topic)) {
-                throw new Refusal(Code.MESSAGE_CORRUPTED, "the messages of one request must have the same topic");
+                throw new Refusal(
+                        Code.MESSAGE_CORRUPTED,
+                        "the messages of one request must have the same topic");
             }
             SentMessage sent = SentMessage.of(message, sender, maxMessageBytes);
             messages.add(sent);
@@ -99,7 +106,8 @@ public final class Sends {
         }
         if (!message.group().equals(first.group())) {
             throw new Refusal(
-                    Code.ILLEGAL_MESSAGE_GROUP, "the messages of one request must have the same message group");
+                    Code.ILLEGAL_MESSAGE_GROUP,
+                    "the messages of one request must have the same message group");
         }
     }
 
@@ -108,7 +116,12 @@ public final class Sends {
         if (!accepted.contains(type)) {
             throw new Refusal(
                     Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
-                    "topic '" + topic.topicName() + "' takes " + accepted.get(0) + " messages, and this one is " + type
+                    "topic '"
+                            + topic.topicName()
+                            + "' takes "
+                            + accepted.get(0)
+                            + " messages, and this one is "
+                            + type
                             + ": use another topic, or change its attribute message.type");
         }
     }
@@ -130,14 +143,23 @@ public final class Sends {
                                         });
                 return messages.size() == 1
                         ? size.thenApply(done -> messages)
-                        : size.thenComposeAsync( // in a task of its own, so other calls get their turn
-                                bytes -> unpacked(call, messages, index + 1, roomBytes - bytes), call.ioThread());
+                        : size
+                                .thenComposeAsync( // in a task of its own, so other calls get their
+                                                   // turn
+                                        bytes ->
+                                                unpacked(
+                                                        call,
+                                                        messages,
+                                                        index + 1,
+                                                        roomBytes - bytes),
+                                        call.ioThread());
             }
         }
         return CompletableFuture.completedFuture(messages);
     }
 
-    private CompletableFuture<SendMessageResponse> store(Call call, String topic, List<SentMessage> messages) {
+    private CompletableFuture<SendMessageResponse> store(
+            Call call, String topic, List<SentMessage> messages) {
         SentMessage first = messages.get(0);
         boolean isBatch = messages.size() > 1;
         ByteString body = isBatch ? batch(call, messages) : first.body();
@@ -148,8 +170,11 @@ public final class Sends {
                         : Destination.anyQueue(call.client().nextTurn()),
                 target ->
                         Request.once(
-                                isBatch ? RequestCode.SEND_BATCH_MESSAGE : RequestCode.SEND_MESSAGE_V2,
-                                header(topic, target, first, isBatch).asV2(isBatch ? "" : first.properties()),
+                                isBatch
+                                        ? RequestCode.SEND_BATCH_MESSAGE
+                                        : RequestCode.SEND_MESSAGE_V2,
+                                header(topic, target, first, isBatch)
+                                        .asV2(isBatch ? "" : first.properties()),
                                 body),
                 (target, answer) -> response(target, answer, messages));
     }
@@ -163,7 +188,8 @@ public final class Sends {
             if (batch.length() > maxMessageBytes) {
                 throw new Refusal(
                         Code.MESSAGE_BODY_TOO_LARGE,
-                        "the messages of the request have more than " + maxMessageBytes
+                        "the messages of the request have more than "
+                                + maxMessageBytes
                                 + " bytes together: send fewer at once, or raise maxMessageSize");
             }
         }
@@ -171,7 +197,8 @@ public final class Sends {
         return UnsafeByteOperations.unsafeWrap(batch.buffer(), 0, batch.length());
     }
 
-    private static SendMessageRequestHeader header(String topic, Target target, SentMessage first, boolean isBatch) {
+    private static SendMessageRequestHeader header(
+            String topic, Target target, SentMessage first, boolean isBatch) {
         return new SendMessageRequestHeader(
                 topic, // as the producer group
                 topic,
@@ -188,23 +215,30 @@ public final class Sends {
                 "");
     }
 
-    private static SendMessageResponse response(Target target, RemotingCommand answer, List<SentMessage> messages) {
+    private static SendMessageResponse response(
+            Target target, RemotingCommand answer, List<SentMessage> messages) {
         MessageType type = messages.get(0).type();
-        Statuses.requireSuccess(answer, type == MessageType.DELAY ? Code.ILLEGAL_DELIVERY_TIME : Code.BAD_REQUEST);
+        Statuses.requireSuccess(
+                answer, type == MessageType.DELAY ? Code.ILLEGAL_DELIVERY_TIME : Code.BAD_REQUEST);
         SendMessageResponseHeader stored = SendMessageResponseHeader.read(answer.fields());
         List<DedupFields.Place> places = DedupFields.read(answer.fields()).places();
-        SendMessageResponse.Builder response = SendMessageResponse.newBuilder().setStatus(Statuses.OK);
+        SendMessageResponse.Builder response =
+                SendMessageResponse.newBuilder().setStatus(Statuses.OK);
         for (int i = 0; i < messages.size(); i++) {
             SendResultEntry.Builder entry =
                     SendResultEntry.newBuilder()
                             .setStatus(Statuses.OK)
                             .setMessageId(messages.get(i).id())
-                            .setOffset(places.isEmpty() ? stored.queueOffset() + i : places.get(i).queueOffset())
+                            .setOffset(
+                                    places.isEmpty()
+                                            ? stored.queueOffset() + i
+                                            : places.get(i).queueOffset())
                             .setRecallHandle(stored.recallHandle());
             if (type == MessageType.TRANSACTION) {
                 long physicalOffset = MessageId.parse(stored.msgId()).physicalOffset();
                 entry.setTransactionId(
-                        new TransactionId(target.brokerName(), physicalOffset, stored.queueOffset()).text());
+                        new TransactionId(target.brokerName(), physicalOffset, stored.queueOffset())
+                                .text());
             }
             response.addEntries(entry.build());
         }

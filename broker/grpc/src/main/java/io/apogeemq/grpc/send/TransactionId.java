@@ -18,7 +18,8 @@ public record TransactionId(String brokerName, long physicalOffset, long queueOf
         String[] parts = text.split("-", 3);
         try {
             if (parts.length == 3) {
-                return new TransactionId(parts[2], Long.parseLong(parts[0]), Long.parseLong(parts[1]));
+                return new TransactionId(
+                        parts[2], Long.parseLong(parts[0]), Long.parseLong(parts[1]));
             }
         } catch (NumberFormatException e) {
             // refused below, like one with too few parts

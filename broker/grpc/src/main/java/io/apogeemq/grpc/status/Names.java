@@ -1,8 +1,8 @@
 package io.apogeemq.grpc.status;
 
 import apache.rocketmq.v2.Code;
-import io.apogeemq.common.group.GroupName;
 import apache.rocketmq.v2.Resource;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicName;
 
 /** Checks the names in requests. Namespaces are ignored, as by Apache's proxy. Errors: {@link Refusal}. */

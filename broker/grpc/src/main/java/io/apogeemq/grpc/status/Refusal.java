@@ -47,7 +47,7 @@ public final class Refusal extends RuntimeException {
                     case 403 -> io.grpc.Status.PERMISSION_DENIED;
                     case 404 -> io.grpc.Status.NOT_FOUND;
                     case 408 -> io.grpc.Status.DEADLINE_EXCEEDED;
- case 413, 429, 431 -> io.grpc.Status.RESOURCE_EXHAUSTED;
+                    case 413, 429, 431 -> io.grpc.Status.RESOURCE_EXHAUSTED;
                     case 501 -> io.grpc.Status.UNIMPLEMENTED;
                     default -> io.grpc.Status.UNAVAILABLE;
                 };

@@ -1,18 +1,18 @@
 package io.apogeemq.grpc.status;
 
-import io.apogeemq.common.concurrent.Clock;
 import apache.rocketmq.v2.Code;
-import java.util.concurrent.CompletionException;
-import java.time.Duration;
-import io.apogeemq.remoting.access.Guard;
-import java.util.List;
+import apache.rocketmq.v2.Status;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.apogeemq.remoting.access.Guard;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.transport.RemotingException;
-import io.apogeemq.remoting.code.ResponseCode;
-import apache.rocketmq.v2.Status;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Translates what brokers answer, and what goes wrong on the way, into the codes of the SDKs. */
 public final class Statuses {
@@ -76,7 +76,8 @@ public final class Statuses {
             case ResponseCode.TOPIC_NOT_EXIST -> Code.TOPIC_NOT_FOUND;
             case ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST -> Code.CONSUMER_GROUP_NOT_FOUND;
             case ResponseCode.SUBSCRIPTION_PARSE_FAILED -> Code.ILLEGAL_FILTER_EXPRESSION;
-            case ResponseCode.RECEIPT_EXPIRED, ResponseCode.NO_MESSAGE -> Code.INVALID_RECEIPT_HANDLE;
+            case ResponseCode.RECEIPT_EXPIRED, ResponseCode.NO_MESSAGE ->
+                    Code.INVALID_RECEIPT_HANDLE;
             case ResponseCode.ILLEGAL_OPERATION -> Code.PRECONDITION_FAILED;
             default -> Code.INTERNAL_SERVER_ERROR;
         };

@@ -1,39 +1,39 @@
 package io.apogeemq.grpc.telemetry;
 
-import io.apogeemq.remoting.protocol.transaction.CheckTransactionStateRequestHeader;
-import io.apogeemq.grpc.call.Client;
 import apache.rocketmq.v2.Code;
-import java.util.concurrent.CompletableFuture;
-import io.apogeemq.remoting.protocol.admin.ConsumeMessageDirectlyResult;
-import io.apogeemq.common.group.ConsumeType;
-import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
-import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
-import io.apogeemq.grpc.message.DeliveredMessages;
-import io.apogeemq.remoting.protocol.admin.GetConsumerRunningInfoRequestHeader;
-import io.apogeemq.remoting.json.JsonBody;
-import java.util.List;
-import java.util.Map;
 import apache.rocketmq.v2.Message;
-import io.apogeemq.common.message.MessageExt;
 import apache.rocketmq.v2.PrintThreadStackTraceCommand;
-import io.apogeemq.remoting.server.ProcessorTable;
-import io.apogeemq.common.message.RecordDecoder;
 import apache.rocketmq.v2.RecoverOrphanedTransactionCommand;
-import io.apogeemq.grpc.status.Refusal;
-import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.server.RequestRefused;
 import apache.rocketmq.v2.Resource;
-import io.apogeemq.remoting.code.ResponseCode;
 import apache.rocketmq.v2.Status;
 import apache.rocketmq.v2.SystemProperties;
 import apache.rocketmq.v2.TelemetryCommand;
-import java.util.concurrent.TimeUnit;
+import apache.rocketmq.v2.VerifyMessageCommand;
+import io.apogeemq.common.group.ConsumeType;
+import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.common.message.RecordDecoder;
+import io.apogeemq.grpc.call.Client;
+import io.apogeemq.grpc.message.DeliveredMessages;
 import io.apogeemq.grpc.send.TransactionId;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.protocol.admin.ConsumeMessageDirectlyResult;
+import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
+import io.apogeemq.remoting.protocol.admin.GetConsumerRunningInfoRequestHeader;
+import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
+import io.apogeemq.remoting.protocol.transaction.CheckTransactionStateRequestHeader;
+import io.apogeemq.remoting.server.ProcessorTable;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestRefused;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import apache.rocketmq.v2.VerifyMessageCommand;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Passes the requests that masters send to a client on to its telemetry stream. */
 public final class BrokerRequests {
@@ -52,24 +52,31 @@ public final class BrokerRequests {
                 .on(RequestCode.CHECK_TRANSACTION_STATE, requests::checkTransaction)
                 .on(RequestCode.GET_CONSUMER_RUNNING_INFO, requests::runningInfo)
                 .on(RequestCode.CONSUME_MESSAGE_DIRECTLY, requests::consumeDirectly)
-                .on(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, (request, reply) -> {}) // nothing is assigned
+                .on(
+                        RequestCode.NOTIFY_CONSUMER_IDS_CHANGED,
+                        (request, reply) -> {}) // nothing is assigned
                 .build();
     }
 
     /** The client answers with EndTransaction. A question that can't be passed on is asked again later. */
     private void checkTransaction(RemotingCommand request, Reply reply) {
         var half = CheckTransactionStateRequestHeader.read(request.fields());
-        var id = new TransactionId(half.brokerName(), half.commitLogOffset(), half.tranStateTableOffset());
+        var id =
+                new TransactionId(
+                        half.brokerName(), half.commitLogOffset(), half.tranStateTableOffset());
         message(request)
                 .thenAccept(
                         message ->
-                                stream().tell(
-                                        TelemetryCommand.newBuilder()
-                                                .setRecoverOrphanedTransactionCommand(
-                                                        RecoverOrphanedTransactionCommand.newBuilder()
-                                                                .setMessage(message)
-                                                                .setTransactionId(id.text()))
-                                                .build()));
+                                stream()
+                                        .tell(
+                                                TelemetryCommand.newBuilder()
+                                                        .setRecoverOrphanedTransactionCommand(
+                                                                RecoverOrphanedTransactionCommand
+                                                                        .newBuilder()
+                                                                        .setMessage(message)
+                                                                        .setTransactionId(
+                                                                                id.text()))
+                                                        .build()));
     }
 
     private void runningInfo(RemotingCommand request, Reply reply) {
@@ -80,9 +87,15 @@ public final class BrokerRequests {
         String nonce = UUID.randomUUID().toString();
         TelemetryCommand command =
                 TelemetryCommand.newBuilder()
-                        .setPrintThreadStackTraceCommand(PrintThreadStackTraceCommand.newBuilder().setNonce(nonce))
+                        .setPrintThreadStackTraceCommand(
+                                PrintThreadStackTraceCommand.newBuilder().setNonce(nonce))
                         .build();
-        answer(reply, stream().ask(nonce, command).thenApply(it -> runningInfo(it.getThreadStackTrace().getThreadStackTrace())));
+        answer(
+                reply,
+                stream()
+                        .ask(nonce, command)
+                        .thenApply(
+                                it -> runningInfo(it.getThreadStackTrace().getThreadStackTrace())));
     }
 
     private JsonBody runningInfo(String threads) {
@@ -104,12 +117,17 @@ public final class BrokerRequests {
                 message(request)
                         .thenCompose(
                                 message ->
-                                        stream().ask(
-                                                nonce,
-                                                TelemetryCommand.newBuilder()
-                                                        .setVerifyMessageCommand(
-                                                                VerifyMessageCommand.newBuilder().setNonce(nonce).setMessage(message))
-                                                        .build()))
+                                        stream()
+                                                .ask(
+                                                        nonce,
+                                                        TelemetryCommand.newBuilder()
+                                                                .setVerifyMessageCommand(
+                                                                        VerifyMessageCommand
+                                                                                .newBuilder()
+                                                                                .setNonce(nonce)
+                                                                                .setMessage(
+                                                                                        message))
+                                                                .build()))
                         .thenApply(it -> result(it.getStatus(), System.nanoTime() - startNanos)));
     }
 
@@ -127,7 +145,10 @@ public final class BrokerRequests {
         MessageExt stored = RecordDecoder.decode(request.body().nioBuffer());
         Resource topic = Resource.newBuilder().setName(stored.topic()).build();
         return DeliveredMessages.plainBody(client, stored, maxMessageBytes)
-                .thenApply(body -> new DeliveredMessages().of(stored, body, topic, SystemProperties.newBuilder()));
+                .thenApply(
+                        body ->
+                                new DeliveredMessages()
+                                        .of(stored, body, topic, SystemProperties.newBuilder()));
     }
 
     private Client.Commands stream() {
@@ -136,14 +157,18 @@ public final class BrokerRequests {
                         () ->
                                 new RequestRefused(
                                         ResponseCode.SYSTEM_ERROR,
-                                        "gRPC client " + Refusal.quoted(client.id()) + " has no telemetry stream at this gateway"));
+                                        "gRPC client "
+                                                + Refusal.quoted(client.id())
+                                                + " has no telemetry stream at this gateway"));
     }
 
     private static void answer(Reply reply, CompletableFuture<JsonBody> body) {
         body.whenComplete(
                 (done, failure) -> {
                     if (failure == null) {
-                        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, done.toJson()));
+                        reply.send(
+                                RemotingCommand.response(
+                                        ResponseCode.SUCCESS, null, null, done.toJson()));
                     } else {
                         reply.fail(ResponseCode.SYSTEM_ERROR, failure.getCause().getMessage());
                     }

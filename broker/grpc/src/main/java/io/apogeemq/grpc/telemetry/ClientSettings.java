@@ -2,32 +2,38 @@ package io.apogeemq.grpc.telemetry;
 
 import apache.rocketmq.v2.CustomizedBackoff;
 import apache.rocketmq.v2.ExponentialBackoff;
-import io.apogeemq.common.group.GroupRetryPolicy;
-import java.util.List;
 import apache.rocketmq.v2.Metric;
-import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
 import apache.rocketmq.v2.RetryPolicy;
 import apache.rocketmq.v2.Settings;
-import java.util.stream.Stream;
+import io.apogeemq.common.group.GroupRetryPolicy;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.grpc.message.Times;
+import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** The settings with which a client's own are answered. Source: gRPC spec, "Telemetry stream". */
 final class ClientSettings {
     private static final int LONG_POLLING_MILLIS = 20_000;
 
-    private static final RetryPolicy OF_PRODUCERS = exponential(10, 1000, 2).setMaxAttempts(3).build();
+    private static final RetryPolicy OF_PRODUCERS =
+            exponential(10, 1000, 2).setMaxAttempts(3).build();
 
     /** RocketMQ's delay levels, in seconds. */
     private static final List<Integer> USUAL_RETRY_SECONDS =
-            List.of(1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1200, 1800, 3600, 7200);
+            List.of(
+                    1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1200, 1800, 3600,
+                    7200);
 
     private ClientSettings() {}
 
     static Settings ofProducer(Settings asked, int maxMessageBytes) {
         return withoutMetrics(asked)
                 .setBackoffPolicy(OF_PRODUCERS)
-                .setPublishing(asked.getPublishing().toBuilder().setMaxBodySize(maxMessageBytes).setValidateMessageType(true))
+                .setPublishing(
+                        asked.getPublishing().toBuilder()
+                                .setMaxBodySize(maxMessageBytes)
+                                .setValidateMessageType(true))
                 .build();
     }
 
@@ -52,12 +58,18 @@ final class ClientSettings {
             return exponential(growing.initialMillis(), growing.maxMillis(), growing.multiplier());
         }
         List<Long> own = ((GroupRetryPolicy.Customized) policy).nextMillis();
-        Stream<Long> millis = own.isEmpty() ? USUAL_RETRY_SECONDS.stream().map(seconds -> seconds * 1000L) : own.stream();
+        Stream<Long> millis =
+                own.isEmpty()
+                        ? USUAL_RETRY_SECONDS.stream().map(seconds -> seconds * 1000L)
+                        : own.stream();
         return RetryPolicy.newBuilder()
-                .setCustomizedBackoff(CustomizedBackoff.newBuilder().addAllNext(millis.map(Times::duration).toList()));
+                .setCustomizedBackoff(
+                        CustomizedBackoff.newBuilder()
+                                .addAllNext(millis.map(Times::duration).toList()));
     }
 
-    private static RetryPolicy.Builder exponential(long initialMillis, long maxMillis, long multiplier) {
+    private static RetryPolicy.Builder exponential(
+            long initialMillis, long maxMillis, long multiplier) {
         return RetryPolicy.newBuilder()
                 .setExponentialBackoff(
                         ExponentialBackoff.newBuilder()

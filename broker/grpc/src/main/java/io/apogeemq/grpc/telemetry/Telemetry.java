@@ -1,29 +1,29 @@
 package io.apogeemq.grpc.telemetry;
 
-import io.apogeemq.grpc.call.Call;
-import io.apogeemq.grpc.call.Client;
 import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Code;
-import java.util.concurrent.CompletableFuture;
-import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
-import java.time.Duration;
+import apache.rocketmq.v2.Settings;
+import apache.rocketmq.v2.TelemetryCommand;
+import io.apogeemq.grpc.call.Call;
+import io.apogeemq.grpc.call.Client;
 import io.apogeemq.grpc.call.Futures;
+import io.apogeemq.grpc.call.Responses;
+import io.apogeemq.grpc.call.StreamHandler;
 import io.apogeemq.grpc.group.Groups;
+import io.apogeemq.grpc.group.Registration;
+import io.apogeemq.grpc.group.Subscriptions;
+import io.apogeemq.grpc.status.Names;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
+import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import io.apogeemq.grpc.status.Names;
 import java.util.Optional;
-import io.apogeemq.grpc.status.Refusal;
-import io.apogeemq.grpc.group.Registration;
-import io.apogeemq.grpc.call.Responses;
 import java.util.Set;
-import apache.rocketmq.v2.Settings;
-import io.apogeemq.grpc.status.Statuses;
-import io.apogeemq.grpc.call.StreamHandler;
-import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
-import io.apogeemq.grpc.group.Subscriptions;
-import apache.rocketmq.v2.TelemetryCommand;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -45,7 +45,8 @@ public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.
     private final Responses<TelemetryCommand> out;
     private final int maxMessageBytes;
     private final Runnable end;
-    private final Map<String, CompletableFuture<TelemetryCommand>> asked = new HashMap<>(); // by nonce
+    private final Map<String, CompletableFuture<TelemetryCommand>> asked =
+            new HashMap<>(); // by nonce
     private Settings unanswered; // the latest; null: none
     private long unansweredBytes;
     private boolean isAnswering;
@@ -64,9 +65,13 @@ public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.
     public void onRequest(TelemetryCommand command) {
         if (command.hasSettings()) {
             Settings settings = command.getSettings();
-            int topics = settings.getPublishing().getTopicsCount() + settings.getSubscription().getSubscriptionsCount();
+            int topics =
+                    settings.getPublishing().getTopicsCount()
+                            + settings.getSubscription().getSubscriptionsCount();
             if (topics > MAX_TOPICS) {
-                throw new Refusal(Code.BAD_REQUEST, "the settings name " + topics + " topics; the limit is " + MAX_TOPICS);
+                throw new Refusal(
+                        Code.BAD_REQUEST,
+                        "the settings name " + topics + " topics; the limit is " + MAX_TOPICS);
             }
             stream.charge().remove(unansweredBytes);
             unansweredBytes = 2L * settings.getSerializedSize() + (long) topics * BYTES_OF_A_TOPIC;
@@ -107,7 +112,11 @@ public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.
                             } else if (!stream.isOver()) {
                                 isAccepted = true;
                                 client.attach(this);
-                                out.send(TelemetryCommand.newBuilder().setStatus(Statuses.OK).setSettings(answer).build());
+                                out.send(
+                                        TelemetryCommand.newBuilder()
+                                                .setStatus(Statuses.OK)
+                                                .setSettings(answer)
+                                                .build());
                                 answerNext();
                             }
                         });
@@ -115,10 +124,14 @@ public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.
 
     private CompletableFuture<Settings> answer(Call call, Settings settings) {
         ClientType type = settings.getClientType();
-        if (type == ClientType.LITE_PUSH_CONSUMER || type == ClientType.LITE_SIMPLE_CONSUMER || type == ClientType.PULL_CONSUMER) {
+        if (type == ClientType.LITE_PUSH_CONSUMER
+                || type == ClientType.LITE_SIMPLE_CONSUMER
+                || type == ClientType.PULL_CONSUMER) {
             throw new Refusal(
                     Code.NOT_IMPLEMENTED,
-                    "ApogeeMQ serves no " + type + " over gRPC: use a simple consumer or a push consumer");
+                    "ApogeeMQ serves no "
+                            + type
+                            + " over gRPC: use a simple consumer or a push consumer");
         }
         if (settings.hasPublishing()) {
             return answerProducer(call, settings);
@@ -126,18 +139,29 @@ public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.
         if (settings.hasSubscription()) {
             return answerConsumer(call, settings);
         }
-        throw new Refusal(Code.UNRECOGNIZED_CLIENT_TYPE, "the settings have neither topics to publish nor a subscription");
+        throw new Refusal(
+                Code.UNRECOGNIZED_CLIENT_TYPE,
+                "the settings have neither topics to publish nor a subscription");
     }
 
     /** A topic that is missing or forbidden is left out: the client hears of that when it asks for the route. */
     private CompletableFuture<Settings> answerProducer(Call call, Settings settings) {
-        List<String> topics = settings.getPublishing().getTopicsList().stream().map(Names::topic).distinct().toList();
+        List<String> topics =
+                settings.getPublishing().getTopicsList().stream()
+                        .map(Names::topic)
+                        .distinct()
+                        .toList();
         List<CompletableFuture<Boolean>> known =
                 topics.stream()
-                        .map(topic -> call.topic(topic).thenRun(() -> client.publish(topic)).handle((done, failure) -> failure == null))
+                        .map(
+                                topic ->
+                                        call.topic(topic)
+                                                .thenRun(() -> client.publish(topic))
+                                                .handle((done, failure) -> failure == null))
                         .toList();
         return Futures.all(known)
-                .thenCompose(done -> Registration.atMasters(call, client.published(), Optional.empty()))
+                .thenCompose(
+                        done -> Registration.atMasters(call, client.published(), Optional.empty()))
                 .thenApply(accepted -> ClientSettings.ofProducer(settings, maxMessageBytes));
     }
 
@@ -152,7 +176,10 @@ public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.
                 .thenCompose(
                         accepted -> {
                             client.consume(consumer);
-                            return Futures.all(subscriptions.stream().map(it -> call.route(it.topic())).toList());
+                            return Futures.all(
+                                    subscriptions.stream()
+                                            .map(it -> call.route(it.topic()))
+                                            .toList());
                         })
                 .thenCompose(
                         routes ->
@@ -202,10 +229,13 @@ public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.
     public void onEnd(boolean isDelivered) {
         client.detach(this);
         client.removeWaiting(end);
-        List.copyOf(asked.values()).forEach(it -> it.completeExceptionally(silence("has closed its telemetry stream")));
+        List.copyOf(asked.values())
+                .forEach(
+                        it -> it.completeExceptionally(silence("has closed its telemetry stream")));
     }
 
     private Refusal silence(String how) {
-        return new Refusal(Code.REQUEST_TIMEOUT, "gRPC client " + Refusal.quoted(client.id()) + ' ' + how);
+        return new Refusal(
+                Code.REQUEST_TIMEOUT, "gRPC client " + Refusal.quoted(client.id()) + ' ' + how);
     }
 }
