@@ -61,13 +61,14 @@ start_broker() { # store directory, broker settings...
     await_line "$work/broker.out"
 }
 
-start_apache() { # broker settings...; needs $peer, the file with its class path
+start_apache() { # broker settings...; needs $peer, the file with its class path; takes $apache_options
     rm -f "$work/ns.out" "$work/broker.out"
     mkdir -p "$work/home/conf"
     printf 'listenPort=%s\n' $ns_port >"$work/ns.conf"
     printf '%s\n' brokerName=apache listenPort=$port namesrvAddr=127.0.0.1:$ns_port \
         brokerIP1=127.0.0.1 "storePathRootDir=$work/apache" diskMaxUsedSpaceRatio=95 "$@" >"$work/broker.conf"
     common="-Duser.home=$work/home -Drocketmq.home.dir=$work/home -Drocketmq.broker.diskSpaceWarningLevelRatio=0.97"
+    common="$common ${apache_options:-}"
     # shellcheck disable=SC2086  # a list of options
     ROCKETMQ_HOME=$work/home $java $common -Xms256m -Xmx256m -cp "$(cat "${peer:?}")" \
         org.apache.rocketmq.namesrv.NamesrvStartup -c "$work/ns.conf" >"$work/ns.out" 2>&1 &

@@ -19,6 +19,7 @@
                 <exclude>compare-with-apache</exclude>
                 <exclude>compare-with-kafka</exclude>
                 <exclude>compare-peaks</exclude>
+                <exclude>compare-secured</exclude>
                 <exclude>measure.sh</exclude>
                 <exclude>measure-*</exclude>
             </excludes>
