@@ -1,5 +1,6 @@
 package io.apogeemq.broker.replication;
 
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.OffsetWatermark;
 import io.apogeemq.remoting.machine.Link;
@@ -62,10 +63,13 @@ final class LogReceiver {
         this.reportedNanos = lastHeardNanos;
     }
 
-    /** Introduces the replica. */
-    void greet(long ticket) throws IOException {
-        ByteBuffer greeting = ByteBuffer.allocate(3 * Long.BYTES);
-        if (isMasterOurs) {
+    /** Introduces the replica; with a proof, if it has credentials. */
+    void greet(long ticket, Credentials own) throws IOException {
+        ByteBuffer greeting = ByteBuffer.allocate(3 * Long.BYTES + TicketProof.BYTES);
+        if (own.isPresent()) {
+            greeting.putLong(StreamFormat.GREETING_WITH_PROOF).putLong(ticket);
+            greeting.put(TicketProof.of(ticket, own.secretKey()));
+        } else if (isMasterOurs) {
             greeting.putLong(StreamFormat.GREETING).putLong(ticket);
         } else {
             store.confirmUpTo(Long.MAX_VALUE); // it does not tell what others have

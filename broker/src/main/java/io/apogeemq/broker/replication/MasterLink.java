@@ -3,6 +3,7 @@ package io.apogeemq.broker.replication;
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.Master;
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -37,6 +38,7 @@ final class MasterLink implements AutoCloseable {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private boolean isMasterOurs;
     private boolean isSynchronous;
+    private boolean takesProof;
     private byte[] masterEpochs; // from its last answer
     private volatile Link link; // null: not connected
 
@@ -112,6 +114,7 @@ final class MasterLink implements AutoCloseable {
             AttachReplicaResponseHeader answer =
                     AttachReplicaResponseHeader.read(response.fields());
             isSynchronous = answer.isSynchronous() || epochs.isPresent();
+            takesProof = answer.takesProof();
             return answer;
         } finally {
             response.release();
@@ -136,7 +139,7 @@ final class MasterLink implements AutoCloseable {
         }
         LogReceiver receiver =
                 new LogReceiver(link, store, end, isMasterOurs, isSynchronous, machine.clock());
-        receiver.greet(admitted.ticket());
+        receiver.greet(admitted.ticket(), takesProof ? machine.credentials() : Credentials.NONE);
         return receiver;
     }
 

@@ -39,6 +39,7 @@ final class ReplicaConnection implements AutoCloseable {
     private final Link link;
     private final MessageStore store;
     private final Tickets tickets;
+    private final ReplicaGate gate;
     private final InSyncSet replicas;
     private final Supplier<List<String>> slaves;
     private final Clock clock;
@@ -65,6 +66,7 @@ final class ReplicaConnection implements AutoCloseable {
             Link link,
             MessageStore store,
             Tickets tickets,
+            ReplicaGate gate,
             InSyncSet replicas,
             Supplier<List<String>> slaves,
             Machine machine,
@@ -72,6 +74,7 @@ final class ReplicaConnection implements AutoCloseable {
         this.link = link;
         this.store = store;
         this.tickets = tickets;
+        this.gate = gate;
         this.replicas = replicas;
         this.slaves = slaves;
         this.clock = machine.clock();
@@ -83,6 +86,11 @@ final class ReplicaConnection implements AutoCloseable {
 
     void start() {
         reports.start();
+    }
+
+    /** Whether the peer has yet to say who it is. */
+    boolean isStranger() {
+        return replica == null;
     }
 
     /** The log has grown. */
@@ -153,16 +161,26 @@ final class ReplicaConnection implements AutoCloseable {
             return;
         }
         long first = received.getLong(received.position());
-        if (first == StreamFormat.GREETING) {
-            if (received.remaining() < 2 * Long.BYTES) {
+        boolean hasProof = first == StreamFormat.GREETING_WITH_PROOF;
+        if (hasProof || first == StreamFormat.GREETING) {
+            if (received.remaining() < 2 * Long.BYTES + (hasProof ? TicketProof.BYTES : 0)) {
                 return;
             }
             received.getLong();
-            Tickets.Attached attached = tickets.redeem(received.getLong());
+            long ticket = received.getLong();
+            if (hasProof) {
+                byte[] proof = new byte[TicketProof.BYTES];
+                received.get(proof);
+                gate.admit(link, ticket, proof);
+            } else {
+                gate.admit(link);
+            }
+            Tickets.Attached attached = tickets.redeem(ticket);
             isOurs = true;
             begin(attached.id(), attached.address(), attached.from());
         } else {
             received.getLong();
+            gate.admit(link);
             tickets.waive();
             begin(InSyncSet.UNKNOWN_ID, link.peer(), startForPeer(first));
         }
@@ -274,7 +292,8 @@ final class ReplicaConnection implements AutoCloseable {
                         : cause.toString());
     }
 
-    private void end(String why) {
+    /** Closes the connection without waiting for its threads. */
+    void end(String why) {
         boolean isFirst = closed.compareAndSet(false, true);
         link.close(); // ends both threads
         sender.wake();

@@ -6,6 +6,7 @@ import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.Slaves;
 import io.apogeemq.broker.send.Replicas;
 import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Link;
@@ -51,6 +52,7 @@ public final class Replication implements AutoCloseable {
     private final boolean isSynchronous;
     private final Optional<LogEpochs> epochs;
     private final Tickets tickets;
+    private final ReplicaGate gate;
     private final InSyncSet inSync;
     private final Supplier<List<String>> slaves;
     private final Set<ReplicaConnection> connections = new CopyOnWriteArraySet<>();
@@ -65,7 +67,9 @@ public final class Replication implements AutoCloseable {
             Optional<LogEpochs> epochs,
             MessageStore store,
             Supplier<List<String>> slaves,
+            Guard guard,
             Machine machine) {
+        this.gate = new ReplicaGate(guard);
         this.identity = identity;
         this.store = store;
         this.slaves = slaves;
@@ -147,6 +151,13 @@ public final class Replication implements AutoCloseable {
         store.failingTasks().succeeded(TASK); // waiting for the next replica is no failure
         try {
             Link link = server.accept();
+            if (connections.size()
+                    >= MAX_CONNECTIONS) { // silent strangers must not keep slaves out
+                connections.stream()
+                        .filter(ReplicaConnection::isStranger)
+                        .findFirst()
+                        .ifPresent(oldest -> oldest.end("a newer connection needs its place"));
+            }
             if (connections.size() >= MAX_CONNECTIONS) {
                 log.warn(
                         "too many replication connections, closing the new one address={}",
@@ -168,7 +179,7 @@ public final class Replication implements AutoCloseable {
     private void connect(Link link) {
         ReplicaConnection connection =
                 new ReplicaConnection(
-                        link, store, tickets, inSync, slaves, machine, connections::remove);
+                        link, store, tickets, gate, inSync, slaves, machine, connections::remove);
         connections.add(connection);
         connection.start();
     }
@@ -227,7 +238,8 @@ public final class Replication implements AutoCloseable {
                                 mine.fileBytes(),
                                 identity.haAddress(),
                                 ticket,
-                                isSynchronous),
+                                isSynchronous,
+                                true),
                         epochs.map(it -> it.describe(identity, store.offsets().max()).toJson())
                                 .orElse(new byte[0])));
     }

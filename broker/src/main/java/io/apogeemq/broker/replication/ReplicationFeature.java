@@ -53,6 +53,7 @@ public final class ReplicationFeature {
                         election.map(Election::epochs),
                         store,
                         members::slaves,
+                        host.guard(),
                         host.machine());
         acks = host.onMaster(() -> newAcks(config.send));
 

@@ -5,6 +5,7 @@ package io.apogeemq.broker.replication;
  *
  * <pre>
  * replica to master   "ApogeeHA", int64 ticket            once, from our replicas only
+ *                     or "ApogeeHP", ticket, 32 bytes     the same with a {@link TicketProof}
  *                     int64 end of the persisted log      at the start, after progress, as heartbeat
  * master to replica   int64 offset, int32 bytes           header; 0 bytes: heartbeat
  *                     int64 confirmed offset              in the header, to our replicas only
@@ -21,6 +22,9 @@ final class StreamFormat {
 
     /** "ApogeeHA"; as an offset it would be beyond any log. */
     static final long GREETING = 0x41706F6765654841L;
+
+    /** "ApogeeHP"; only for masters that have said that they know it. */
+    static final long GREETING_WITH_PROOF = 0x41706F6765654850L;
 
     /** Largest part of the log behind one header: RocketMQ's replicas have a buffer of 4 MiB. */
     static final int MAX_BODY_BYTES = 1 << 20;

@@ -6,8 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * One-time tickets for replicas that were admitted by a request. So the replication port needs no
- * access control of its own.
+ * One-time tickets for replicas that were admitted by a request. With access control, a ticket is also
+ * the challenge of a {@link TicketProof}.
  *
  * <p>Threads: safe for any thread.
  */

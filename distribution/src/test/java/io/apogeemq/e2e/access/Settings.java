@@ -62,6 +62,15 @@ record Settings(Map<String, String> values) {
         return and(authority.settings(own)).with("tls.server.mode", "enforcing");
     }
 
+    /** Options for the JVM of Apache's client, with which it verifies servers. */
+    static List<String> tlsOfApache(TestAuthority authority) {
+        return List.of(
+                "-Dtls.enable=true",
+                "-Dtls.test.mode.enable=false",
+                "-Dtls.client.authServer=true",
+                "-Dtls.client.trustCertPath=" + authority.certificate());
+    }
+
     static String json(Credentials credentials) {
         return "{\"accessKey\":\"%s\",\"secretKey\":\"%s\"}"
                 .formatted(credentials.accessKey(), credentials.secretKey());

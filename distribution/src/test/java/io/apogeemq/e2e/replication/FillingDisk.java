@@ -15,7 +15,7 @@ public final class FillingDisk extends ForwardingFiles {
     private final AtomicLong measurements = new AtomicLong();
     private volatile int usedPercent = 10;
 
-    FillingDisk() {
+    public FillingDisk() {
         super(StoreFiles.onDisk());
     }
 

@@ -16,6 +16,7 @@ import java.util.Objects;
  * @param haAddress where the master sends its log
  * @param ticket for one connection there, {@link #NO_TICKET} if the logs differ
  * @param isSynchronous whether the master waits for its replicas before it confirms
+ * @param takesProof whether the replica may prove there that it knows the servers' secret
  */
 public record AttachReplicaResponseHeader(
         int shared,
@@ -24,7 +25,8 @@ public record AttachReplicaResponseHeader(
         int fileBytes,
         String haAddress,
         long ticket,
-        boolean isSynchronous)
+        boolean isSynchronous,
+        boolean takesProof)
         implements CommandHeader {
 
     /** No record is shared, or none was sent. */
@@ -37,6 +39,18 @@ public record AttachReplicaResponseHeader(
         Objects.requireNonNull(haAddress, "haAddress");
     }
 
+    /** Of a master that takes no proof. */
+    public AttachReplicaResponseHeader(
+            int shared,
+            long logStart,
+            long logEnd,
+            int fileBytes,
+            String haAddress,
+            long ticket,
+            boolean isSynchronous) {
+        this(shared, logStart, logEnd, fileBytes, haAddress, ticket, isSynchronous, false);
+    }
+
     public static AttachReplicaResponseHeader read(HeaderFields in) {
         return new AttachReplicaResponseHeader(
                 in.requireInt("shared"),
@@ -45,7 +59,8 @@ public record AttachReplicaResponseHeader(
                 in.requireInt("fileBytes"),
                 in.requireString("haAddress"),
                 in.requireLong("ticket"),
-                in.booleanOr("synchronous", false));
+                in.booleanOr("synchronous", false),
+                in.booleanOr("takesProof", false));
     }
 
     @Override
@@ -57,5 +72,6 @@ public record AttachReplicaResponseHeader(
         out.put("haAddress", haAddress);
         out.put("ticket", ticket);
         out.put("synchronous", isSynchronous);
+        out.put("takesProof", takesProof);
     }
 }

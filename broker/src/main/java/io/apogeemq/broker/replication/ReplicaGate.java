@@ -1,0 +1,59 @@
+package io.apogeemq.broker.replication;
+
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.remoting.access.Guard;
+import io.apogeemq.remoting.machine.Link;
+import io.netty.util.NetUtil;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Decides who gets the log on the replication port: a replica with a valid {@link TicketProof}, or
+ * one that the guard admits by its address.
+ *
+ * <p>Threads: safe for any thread.
+ */
+final class ReplicaGate {
+    private final Guard guard;
+    private final List<String> secrets;
+
+    ReplicaGate(Guard guard) {
+        this.guard = guard;
+        this.secrets =
+                Stream.concat(
+                                guard.config().innerCredentials().stream(),
+                                guard.config().secondInnerCredentials().stream())
+                        .map(Credentials::secretKey)
+                        .toList();
+    }
+
+    /** @throws IOException if neither the proof nor the address is good */
+    void admit(Link link, long ticket, byte[] proof) throws IOException {
+        if (!TicketProof.isValid(proof, ticket, secrets)) {
+            admitByAddress(link, "its innerClientAuthenticationCredentials are not ours");
+        }
+    }
+
+    /** For RocketMQ's slaves, earlier releases, and brokers without credentials. */
+    void admit(Link link) throws IOException {
+        admitByAddress(link, "it proves no secret");
+    }
+
+    private void admitByAddress(Link link, String why) throws IOException {
+        if (!guard.admitsServer(addressOf(link), "the log, on the replication port")) {
+            String list = guard.config().isEnabled() ? "trustedServerAddresses" : "adminAddresses";
+            throw new IOException(why + ", and its address is not among " + list);
+        }
+    }
+
+    private static InetAddress addressOf(Link link) throws IOException {
+        String host = link.peer().substring(0, link.peer().lastIndexOf(':'));
+        InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
+        if (address == null) {
+            throw new IOException("'" + host + "' is no IP address");
+        }
+        return address;
+    }
+}

@@ -1,0 +1,141 @@
+package io.apogeemq.e2e.access;
+
+import io.apogeemq.broker.BrokerConfig;
+import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.e2e.replication.FillingDisk;
+import io.apogeemq.namesrv.NamesrvConfig;
+import io.apogeemq.namesrv.NamesrvServer;
+import io.apogeemq.namesrv.controller.ControllerServer;
+import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.server.TestPorts;
+import io.apogeemq.remoting.tls.TlsSettings;
+import io.apogeemq.remoting.transport.EventLoops;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Servers in this process, each with settings and TLS of its own. A server that is started again under
+ * its name has the same port and files. Confined to the test's thread.
+ */
+final class SecuredCluster implements AutoCloseable {
+    private static final String NAME_SERVER = "namesrv";
+
+    private static final Settings SMALL_STORE =
+            new Settings(
+                    Map.of(
+                            "brokerName", "group",
+                            "brokerIP1", "127.0.0.1",
+                            "brokerIP2", "127.0.0.1",
+                            "maxMessageSize", "100000",
+                            "mappedFileSizeCommitLog", "4m",
+                            "mappedFileSizeConsumeQueue", "20000",
+                            "maxHashSlotNum", "1000",
+                            "maxIndexNum", "4000",
+                            "diskSpaceReserve", "64k"));
+
+    private final Path directory;
+    private final Map<String, Integer> ports = new HashMap<>();
+    private final Map<String, Runnable> stops = new LinkedHashMap<>();
+
+    SecuredCluster(Path directory) {
+        this.directory = directory;
+    }
+
+    String address(String name) {
+        return "127.0.0.1:" + port(name);
+    }
+
+    String nameServers() {
+        return address(NAME_SERVER);
+    }
+
+    private int port(String name) {
+        return ports.computeIfAbsent(name, it -> TestPorts.next());
+    }
+
+    void startNameServer(Settings settings) {
+        EventLoops loops = replace(NAME_SERVER, settings);
+        var server = new NamesrvServer(config(NAME_SERVER, settings), loops);
+        keep(NAME_SERVER, server::close, loops);
+        server.start();
+    }
+
+    /** The names of controllers are their ids. */
+    void startController(String name, List<String> all, Settings settings) {
+        List<String> peers = all.stream().map(it -> it + '-' + address(it)).toList();
+        Settings member =
+                settings.with("controllerDLegerSelfId", name)
+                        .with("controllerDLegerPeers", String.join(";", peers))
+                        .with(
+                                "controllerStorePath",
+                                directory.resolve(name).resolve("raft").toString());
+        EventLoops loops = replace(name, settings);
+        ControllerServer server = NamesrvServer.controllerAlone(config(name, member), loops);
+        keep(name, server::close, loops);
+        server.start();
+    }
+
+    private NamesrvConfig config(String name, Settings settings) {
+        return NamesrvConfig.of(directory.resolve(name), listening(name).and(settings).values());
+    }
+
+    BrokerServer startBroker(String name, Settings settings) {
+        Settings all =
+                SMALL_STORE.and(listening(name)).with("namesrvAddr", nameServers()).and(settings);
+        var config =
+                BrokerConfig.of(
+                        BrokerConfigKeys.SCHEMA.resolver().words(all.words()).resolve(),
+                        Optional.of(directory.resolve(name + ".conf")),
+                        directory.resolve(name));
+        EventLoops loops = replace(name, settings);
+        var server = new BrokerServer(config, Machine.of(loops), new FillingDisk());
+        keep(name, server::close, loops);
+        server.start();
+        return server;
+    }
+
+    private Settings listening(String name) {
+        return Settings.NONE
+                .with("bindAddress", "127.0.0.1")
+                .with("listenPort", Integer.toString(port(name)));
+    }
+
+    private EventLoops replace(String name, Settings settings) {
+        stop(name);
+        var loops =
+                new EventLoops(
+                        name + "-io",
+                        1,
+                        EventLoops.Transport.AUTO,
+                        TlsSettings.of(settings.values()));
+        stops.put(name, loops::close);
+        return loops;
+    }
+
+    private void keep(String name, Runnable close, EventLoops loops) {
+        stops.put(
+                name,
+                () -> {
+                    close.run();
+                    loops.close();
+                });
+    }
+
+    void stop(String name) {
+        Optional.ofNullable(stops.remove(name)).ifPresent(Runnable::run);
+    }
+
+    @Override
+    public void close() {
+        List<String> names = new ArrayList<>(stops.keySet());
+        Collections.reverse(names);
+        names.forEach(this::stop);
+    }
+}
