@@ -1,0 +1,54 @@
+package io.apogeemq.common.access;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A file with one secret on each line. Blanks around a line, empty lines and a byte order mark don't count, so no editor
+ * changes a secret. Errors quote nothing.
+ */
+public final class SecretFile {
+    private static final int MAX_BYTES = 64 << 10;
+
+    private SecretFile() {}
+
+    public static List<Secret> read(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            return read(in, "'" + file + "'");
+        } catch (NoSuchFileException e) {
+            throw Words.invalid("there is no file '" + file + "'");
+        } catch (IOException e) {
+            throw Words.invalid("'" + file + "' can't be read: " + e);
+        }
+    }
+
+    /** @param name for errors */
+    public static List<Secret> read(InputStream in, String name) {
+        try {
+            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            boolean isUtf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe; // its byte order mark
+            String text = (isUtf16 ? UTF_16 : UTF_8).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            List<String> lines =
+                    text.replaceFirst("^\\x{feff}", "").lines().map(String::strip).filter(it -> !it.isEmpty()).toList();
+            if (bytes.length > MAX_BYTES
+                    || lines.stream().anyMatch(it -> it.length() > Secret.MAX_CHARS || !Words.isVisible(it.replace(" ", "")))) {
+                throw Words.invalid(
+                        name + " must have lines of at most " + Secret.MAX_CHARS + " visible characters");
+            }
+            return lines.stream().map(Secret::of).toList();
+        } catch (CharacterCodingException e) {
+            throw Words.invalid(name + " must be text in UTF-8");
+        } catch (IOException e) {
+            throw Words.invalid(name + " can't be read: " + e);
+        }
+    }
+}
