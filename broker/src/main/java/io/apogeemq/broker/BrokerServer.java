@@ -1,5 +1,6 @@
 package io.apogeemq.broker;
 
+import io.apogeemq.broker.access.UserSources;
 import io.apogeemq.broker.backup.RestoreMarker;
 import io.apogeemq.broker.config.BrokerConfigKeys.BrokerRole;
 import io.apogeemq.broker.config.ReplicationKeys;
@@ -74,6 +75,7 @@ public final class BrokerServer implements AutoCloseable {
 
     private final BrokerConfig config; // as at the start
     private final Machine machine;
+    private final UserSources users;
     private final FreePorts freePorts; // null: the port is configured
     private final MemberStore store;
     private final Leadership byConfiguration;
@@ -112,6 +114,7 @@ public final class BrokerServer implements AutoCloseable {
                         AccessConfig.of(configured.values())
                                 .innerCredentials()
                                 .orElse(Credentials.NONE));
+        this.users = new UserSources(configured.values());
         boolean anyPort = configured.identity().port() == 0;
         this.freePorts = anyPort ? FreePorts.reserve(configured.bindAddress()) : null;
         this.config = anyPort ? configured.onPort(freePorts.port()) : configured;
@@ -166,6 +169,7 @@ public final class BrokerServer implements AutoCloseable {
                 new BrokerTerm(
                         inRole,
                         store,
+                        users,
                         counters,
                         next.leadership(),
                         elected.map(Elected::election),

@@ -1,5 +1,7 @@
 package io.apogeemq.broker;
 
+import io.apogeemq.broker.access.AccessFeature;
+import io.apogeemq.broker.access.UserSources;
 import io.apogeemq.broker.admin.BrokerAdminFeature;
 import io.apogeemq.broker.admin.GroupAdminFeature;
 import io.apogeemq.broker.admin.GuardFeature;
@@ -61,6 +63,7 @@ import java.util.function.Supplier;
 final class BrokerTerm implements ArrivalListener, AutoCloseable {
     private final FeatureHost host;
     private final StateFeature state;
+    private final AccessFeature access;
     private final TopicFeature topics;
     private final GroupFeature groups;
     private final OffsetFeature offsets;
@@ -89,6 +92,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
     BrokerTerm(
             BrokerConfig inRole,
             MemberStore store,
+            UserSources users,
             BrokerStats counters,
             Leadership leadership,
             Optional<Election> election,
@@ -112,6 +116,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             var changeAcks =
                     new ChangeAcks(host.store(), () -> replication().replicas(), host.scheduler());
             state = new StateFeature(host, changeAcks, before.map(it -> it.state));
+            access = new AccessFeature(host, state, users, before.map(it -> it.access));
             var stats = new StatsFeature(host, counters);
             topics =
                     new TopicFeature(

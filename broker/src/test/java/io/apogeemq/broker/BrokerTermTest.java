@@ -61,6 +61,9 @@ class BrokerTermTest {
                     QUERY_CONSUME_TIME_SPAN
                     LIST_GROUP_SUMMARIES LIST_TOPIC_SUMMARIES
                     INSPECT_BROKER INSPECT_GROUP
+                    AUTH_GET_USER AUTH_LIST_USER AUTH_GET_ACL AUTH_LIST_ACL EXPLAIN_ACCESS EXPORT_USER
+                    UPDATE_AND_CREATE_ACL_CONFIG DELETE_ACL_CONFIG UPDATE_GLOBAL_WHITE_ADDRS_CONFIG
+                    GET_BROKER_CLUSTER_ACL_INFO GET_BROKER_CLUSTER_ACL_CONFIG
                     """);
     private static final Set<String> MASTER_ON_IO =
             names(
@@ -83,6 +86,8 @@ class BrokerTermTest {
                     CLONE_GROUP_OFFSET PREVIEW_CLONE_OFFSET PREVIEW_RESET_OFFSET
                     COPY_JOB DIVERT_BACKLOG HOLD_FOR_COPY READ_FOR_COPY
                     GET_PENDING_WORK RECORD_GROWTH_STEP
+                    AUTH_CREATE_USER AUTH_UPDATE_USER AUTH_DELETE_USER IMPORT_USER ROTATE_PASSWORD
+                    AUTH_CREATE_ACL AUTH_UPDATE_ACL AUTH_DELETE_ACL
                     """);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

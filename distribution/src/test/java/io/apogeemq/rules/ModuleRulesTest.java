@@ -150,6 +150,17 @@ class ModuleRulesTest {
     }
 
     @Test
+    void yamlStaysBehindOnePackage() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.apogeemq.broker.access..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.snakeyaml..")
+                .check(ours);
+    }
+
+    @Test
     void ratisStaysBehindOnePackage() {
         noClasses()
                 .that()

@@ -382,6 +382,7 @@ public final class BrokerConfigKeys {
                         .section("Access control")
                         .add(AccessKeys.shared())
                         .add(AccessKeys.ACL_ENABLE)
+                        .add(UserKeys.all())
                         .section("Metrics")
                         .add(MetricsKeys.all())
                         .section("Settings")

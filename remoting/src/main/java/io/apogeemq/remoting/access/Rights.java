@@ -223,7 +223,8 @@ public final class Rights {
                         && allows(ResourceType.TOPIC, name.substring(plus + 1), actions);
     }
 
-    private static boolean isInternal(String topic) {
+    /** Whether only super users read and write the messages of this topic. */
+    public static boolean isInternal(String topic) {
         return topic.startsWith(TopicName.SYSTEM_PREFIX) || INTERNAL_TOPICS.contains(topic);
     }
 

@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * Body of the reply to EXPLAIN_ACCESS (30110): what the rules of one broker say about a request.
  *
- * @param resource the one that counts: its group for a retry or dead-letter topic
+ * @param resource the one that decides: for a retry topic, its group
  * @param reason a clause, like {@code no rule of the user matches}
  * @param rule the deciding one; empty if no rule decides
  * @param overruled the other rules that match, by rank

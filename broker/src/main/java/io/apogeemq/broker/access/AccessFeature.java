@@ -1,0 +1,92 @@
+package io.apogeemq.broker.access;
+
+import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
+import static io.apogeemq.broker.feature.Roles.MASTER;
+import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.remoting.access.Permission.SUPER_USER;
+import static io.apogeemq.remoting.code.RequestCode.AUTH_CREATE_ACL;
+import static io.apogeemq.remoting.code.RequestCode.AUTH_CREATE_USER;
+import static io.apogeemq.remoting.code.RequestCode.AUTH_DELETE_ACL;
+import static io.apogeemq.remoting.code.RequestCode.AUTH_DELETE_USER;
+import static io.apogeemq.remoting.code.RequestCode.AUTH_GET_ACL;
+import static io.apogeemq.remoting.code.RequestCode.AUTH_GET_USER;
+import static io.apogeemq.remoting.code.RequestCode.AUTH_LIST_ACL;
+import static io.apogeemq.remoting.code.RequestCode.AUTH_LIST_USER;
+import static io.apogeemq.remoting.code.RequestCode.AUTH_UPDATE_ACL;
+import static io.apogeemq.remoting.code.RequestCode.AUTH_UPDATE_USER;
+import static io.apogeemq.remoting.code.RequestCode.DELETE_ACL_CONFIG;
+import static io.apogeemq.remoting.code.RequestCode.EXPLAIN_ACCESS;
+import static io.apogeemq.remoting.code.RequestCode.EXPORT_USER;
+import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CLUSTER_ACL_CONFIG;
+import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CLUSTER_ACL_INFO;
+import static io.apogeemq.remoting.code.RequestCode.IMPORT_USER;
+import static io.apogeemq.remoting.code.RequestCode.ROTATE_PASSWORD;
+import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_ACL_CONFIG;
+import static io.apogeemq.remoting.code.RequestCode.UPDATE_GLOBAL_WHITE_ADDRS_CONFIG;
+
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.state.StateFeature;
+import io.apogeemq.remoting.access.Permission;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Users and their rules: gives them to the guard of requests, and serves their administration. */
+public final class AccessFeature {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final Duration SEALING_INTERVAL = Duration.ofSeconds(1);
+
+    private final UserDirectory directory;
+
+    public AccessFeature(
+            FeatureHost host, StateFeature state, UserSources outside, Optional<AccessFeature> before) {
+        directory = before.isPresent() ? before.get().directory : open(state, outside);
+        host.guard().useRules(directory::rules);
+
+        var changes = new UserChanges(directory, outside, state);
+        var users = new UserAdmin(directory, outside, changes);
+        var acls = new AclAdmin(directory, changes);
+        var accounts = new AccountAdmin(directory, outside.files(), host.identity(), host.clock());
+        var explainer = new AccessExplainer(directory, host.guard().config(), host.live()::isAccessLogOnly);
+        Permission looking = SUPER_USER.reading();
+        host.serve(AUTH_CREATE_USER, users::create, SUPER_USER, ADMIN, MASTER);
+        host.serve(AUTH_UPDATE_USER, users::update, SUPER_USER, ADMIN, MASTER);
+        host.serve(ROTATE_PASSWORD, users::rotate, SUPER_USER, ADMIN, MASTER);
+        host.serve(AUTH_DELETE_USER, users::delete, SUPER_USER, ADMIN, MASTER);
+        host.serve(AUTH_GET_USER, users::get, looking, ADMIN, ANY_ROLE);
+        host.serve(AUTH_LIST_USER, users::list, looking, ADMIN, ANY_ROLE);
+        host.serve(EXPORT_USER, users::export, SUPER_USER, ADMIN, ANY_ROLE);
+        host.serve(IMPORT_USER, users::importUser, SUPER_USER, ADMIN, MASTER);
+        host.serve(AUTH_CREATE_ACL, acls::put, SUPER_USER, ADMIN, MASTER);
+        host.serve(AUTH_UPDATE_ACL, acls::put, SUPER_USER, ADMIN, MASTER);
+        host.serve(AUTH_DELETE_ACL, acls::delete, SUPER_USER, ADMIN, MASTER);
+        host.serve(AUTH_GET_ACL, acls::get, looking, ADMIN, ANY_ROLE);
+        host.serve(AUTH_LIST_ACL, acls::list, looking, ADMIN, ANY_ROLE);
+        host.serve(EXPLAIN_ACCESS, explainer::explain, looking, ADMIN, ANY_ROLE);
+        host.serve(UPDATE_AND_CREATE_ACL_CONFIG, accounts::update, SUPER_USER, ADMIN, ANY_ROLE);
+        host.serve(DELETE_ACL_CONFIG, accounts::delete, SUPER_USER, ADMIN, ANY_ROLE);
+        host.serve(UPDATE_GLOBAL_WHITE_ADDRS_CONFIG, accounts::updateWhiteAddresses, SUPER_USER, ADMIN, ANY_ROLE);
+        host.serve(GET_BROKER_CLUSTER_ACL_INFO, accounts::versions, looking, ADMIN, ANY_ROLE);
+        host.serve(GET_BROKER_CLUSTER_ACL_CONFIG, accounts::accounts, looking, ADMIN, ANY_ROLE);
+
+        host.store().failingTasks().watch("user-passwords", directory::lockedUsers);
+        if (host.isMaster() && outside.keys().canSeal()) {
+            host.every(SEALING_INTERVAL, "password-keys", changes::sealAgain, host.admin());
+        }
+        if (outside.files().mainPath().isPresent()) {
+            host.store().failingTasks().watch("acl-files", outside.files()::problem);
+            host.guard().reportRulesProblem(outside.files()::problem);
+            host.every(POLL_INTERVAL, "acl-polling", () -> reload(outside.files()), host.admin());
+        }
+    }
+
+    private static UserDirectory open(StateFeature state, UserSources outside) {
+        var directory = new UserDirectory(outside);
+        state.journal().open(new UserTable(outside.keys(), directory::tableChanged));
+        return directory;
+    }
+
+    private void reload(AclFiles files) {
+        files.poll();
+        directory.filesChanged();
+    }
+}

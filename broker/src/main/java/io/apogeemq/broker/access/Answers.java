@@ -1,0 +1,36 @@
+package io.apogeemq.broker.access;
+
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.server.Reply;
+import java.util.List;
+import java.util.Optional;
+
+/** Successful answers in the forms that RocketMQ's tools expect. */
+final class Answers {
+    private Answers() {}
+
+    static void body(Reply reply, JsonBody body) {
+        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, body.toJson()));
+    }
+
+    /** What is not found is a success without a body. */
+    static void found(Reply reply, Optional<? extends JsonBody> body) {
+        body.ifPresentOrElse(it -> body(reply, it), () -> done(reply));
+    }
+
+    static void list(Reply reply, List<? extends JsonBody> elements) {
+        body(
+                reply,
+                out -> {
+                    out.beginArray();
+                    elements.forEach(out::value);
+                    out.endArray();
+                });
+    }
+
+    static void done(Reply reply) {
+        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+    }
+}

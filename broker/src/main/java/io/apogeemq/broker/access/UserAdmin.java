@@ -1,0 +1,229 @@
+package io.apogeemq.broker.access;
+
+import io.apogeemq.broker.access.UserChanges.Change;
+import io.apogeemq.common.access.Secret;
+import io.apogeemq.common.access.User;
+import io.apogeemq.common.access.UserType;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.user.ListUsersRequestHeader;
+import io.apogeemq.remoting.protocol.user.UserInfo;
+import io.apogeemq.remoting.protocol.user.UserRequestHeader;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestRefused;
+import java.util.List;
+import java.util.Locale;
+
+/** Serves the requests about users. No answer has a password. Threads: admin. */
+final class UserAdmin {
+    /** More than any broker has keys. */
+    private static final int MAX_BOXES = 2 * UserSources.MAX_KEYS;
+
+    private final UserDirectory directory;
+    private final UserSources outside;
+    private final UserChanges changes;
+
+    UserAdmin(UserDirectory directory, UserSources outside, UserChanges changes) {
+        this.directory = directory;
+        this.outside = outside;
+        this.changes = changes;
+    }
+
+    void create(RemotingCommand request, Reply reply) {
+        String name = nameIn(request, reply);
+        UserInfo wanted = bodyOf(request, name, reply);
+        if (!hasPassword(wanted)) {
+            throw invalid(
+                    "user '"
+                            + name
+                            + "' needs a password; to copy a user between ApogeeMQ's brokers, use ApogeeMQ's 'mqadmin copyUser'");
+        }
+        var user =
+                new StoredUser(
+                        name,
+                        changes.seal(name, List.of(Secret.of(wanted.password()))),
+                        typeOr(wanted, UserType.NORMAL),
+                        isEnabledOr(wanted, true),
+                        List.of());
+        changes.make(
+                reply,
+                view -> {
+                    if (view.rules().user(name).isPresent()) {
+                        throw new RequestRefused(
+                                ResponseCode.ILLEGAL_OPERATION,
+                                "user '" + name + "' exists already: change it with 'mqadmin updateUser'");
+                    }
+                    return Change.to(user);
+                });
+    }
+
+    void update(RemotingCommand request, Reply reply) {
+        String name = nameIn(request, reply);
+        UserInfo wanted = bodyOf(request, name, reply);
+        changes.make(
+                reply,
+                view -> {
+                    StoredUser old = changes.existing(view, name);
+                    return Change.to(
+                            new StoredUser(
+                                    name,
+                                    hasPassword(wanted)
+                                            ? changes.seal(name, List.of(Secret.of(wanted.password())))
+                                            : old.sealed(),
+                                    typeOr(wanted, old.type()),
+                                    isEnabledOr(wanted, old.isEnabled()),
+                                    old.rules()));
+                });
+    }
+
+    void rotate(RemotingCommand request, Reply reply) {
+        String name = nameIn(request, reply);
+        UserInfo wanted = bodyOf(request, name, reply);
+        changes.make(
+                reply,
+                view -> {
+                    StoredUser old = changes.existing(view, name);
+                    List<Secret> secrets = rotated(UserChanges.known(view, name), wanted.password());
+                    return Change.to(old.withSealed(changes.seal(name, secrets)));
+                });
+    }
+
+    private static List<Secret> rotated(User user, String password) {
+        List<Secret> secrets = user.secrets();
+        if (secrets.isEmpty()) {
+            throw locked(user.name());
+        }
+        if (password.isEmpty()) {
+            return List.of(secrets.get(0));
+        }
+        Secret next = Secret.of(password);
+        if (next.equals(secrets.get(0))) {
+            return secrets; // a repeated request
+        }
+        if (secrets.size() > 1 && !next.equals(secrets.get(1))) {
+            throw new RequestRefused(
+                    ResponseCode.ILLEGAL_OPERATION,
+                    "user '"
+                            + user.name()
+                            + "' has two passwords already: end the older one with 'mqadmin updateUser --finishRotation'");
+        }
+        return List.of(next, secrets.get(0));
+    }
+
+    void delete(RemotingCommand request, Reply reply) {
+        String name = nameIn(request, reply);
+        changes.make(
+                reply,
+                view -> {
+                    if (view.rules().user(name).isEmpty()) {
+                        return Change.none("there was no user '" + name + "'");
+                    }
+                    // Another member of the group may have any super user as its initial one.
+                    boolean couldReturn = UserChanges.known(view, name).isSuper() || outside.defines(name);
+                    return new Change(
+                            List.of(couldReturn ? UserTable.tombstone(name) : UserTable.removal(name)), "");
+                });
+    }
+
+    void get(RemotingCommand request, Reply reply) {
+        UserDirectory.View view = directory.view();
+        Answers.found(reply, view.rules().user(nameIn(request, reply)).map(it -> infoOf(view, it)));
+    }
+
+    void list(RemotingCommand request, Reply reply) {
+        String filter = ListUsersRequestHeader.read(request.fields()).filter();
+        UserDirectory.View view = directory.view();
+        Answers.list(
+                reply,
+                view.rules().users().stream()
+                        .filter(user -> user.name().contains(filter))
+                        .map(user -> infoOf(view, user))
+                        .toList());
+    }
+
+    void export(RemotingCommand request, Reply reply) {
+        UserDirectory.View view = directory.view();
+        User user = UserChanges.known(view, nameIn(request, reply));
+        Answers.body(reply, changes.stored(view, user).withRules(List.of()));
+    }
+
+    void importUser(RemotingCommand request, Reply reply) {
+        String name = nameIn(request, reply);
+        StoredUser copy = StoredUser.read(WireJson.object(request.bodyBytes()));
+        if (!copy.name().equals(name) || copy.sealed().size() > MAX_BOXES) {
+            throw invalid("the body is no export of user '" + name + "'");
+        }
+        List<Secret> secrets =
+                outside.keys().open(name, copy.sealed()).orElseThrow(() -> locked(name)).secrets();
+        StoredUser user = copy.withSealed(changes.seal(name, secrets));
+        changes.make(
+                reply,
+                view ->
+                        Change.to(
+                                user.withRules(
+                                        view.rules().user(name).isPresent()
+                                                ? changes.existing(view, name).rules()
+                                                : List.of())));
+    }
+
+    private static UserInfo infoOf(UserDirectory.View view, User user) {
+        return new UserInfo(
+                user.name(),
+                "",
+                user.type().toString(),
+                user.isEnabled() ? UserInfo.ENABLED : UserInfo.DISABLED,
+                user.secrets().size() > 1,
+                user.secrets().isEmpty(),
+                view.sourceOf(user.name()));
+    }
+
+    private static String nameIn(RemotingCommand request, Reply reply) {
+        String name = User.requireValidName(UserRequestHeader.read(request.fields()).username());
+        reply.rights().note("username", name);
+        return name;
+    }
+
+    private static UserInfo bodyOf(RemotingCommand request, String name, Reply reply) {
+        UserInfo user = UserInfo.fromJson(request.bodyBytes());
+        if (!user.username().isEmpty() && !user.username().equals(name)) {
+            throw invalid("the header names user '" + name + "', and the body another one");
+        }
+        reply.rights().note("userType", user.userType());
+        reply.rights().note("userStatus", user.userStatus());
+        reply.rights().note("password", hasPassword(user) ? "set" : "");
+        return user;
+    }
+
+    /** A form that showed the mask sends it back. */
+    private static boolean hasPassword(UserInfo user) {
+        return !user.password().isEmpty() && !user.password().equals(Secret.MASK);
+    }
+
+    private static UserType typeOr(UserInfo user, UserType otherwise) {
+        return user.userType().isEmpty() ? otherwise : UserType.parse(user.userType());
+    }
+
+    private static boolean isEnabledOr(UserInfo user, boolean otherwise) {
+        return switch (user.userStatus().toLowerCase(Locale.ROOT)) {
+            case "" -> otherwise;
+            case UserInfo.ENABLED -> true;
+            case UserInfo.DISABLED -> false;
+            default -> throw invalid("the status of a user is enable or disable");
+        };
+    }
+
+    private static RequestRefused locked(String name) {
+        return new RequestRefused(
+                ResponseCode.ILLEGAL_OPERATION,
+                "no key of this broker opens the password of user '"
+                        + name
+                        + "': give it the same "
+                        + UserSources.KEY_SETTINGS
+                        + " as the broker that set it, or set a new password");
+    }
+
+    private static RequestRefused invalid(String problem) {
+        return new RequestRefused(ResponseCode.INVALID_PARAMETER, problem);
+    }
+}

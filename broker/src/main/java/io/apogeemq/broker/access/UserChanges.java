@@ -1,0 +1,195 @@
+package io.apogeemq.broker.access;
+
+import io.apogeemq.broker.state.Confirmations;
+import io.apogeemq.broker.state.StateEntry;
+import io.apogeemq.broker.state.StateFeature;
+import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.common.access.Secret;
+import io.apogeemq.common.access.User;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestRefused;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes the table of users through the journal, within its limits.
+ *
+ * <p>The initial user, and accounts that are migrated, enter the table with the first change. A start must not write
+ * them: a master that has lost its store would bring back users that its slaves know to be deleted.
+ *
+ * <p>Threads: admin.
+ */
+final class UserChanges {
+    private static final Logger log = LoggerFactory.getLogger(UserChanges.class);
+
+    static final int MAX_USERS = 10_000;
+
+    /** So that a list of all rules fits into one response. */
+    static final int MAX_TABLE_BYTES = 8 << 20;
+
+    /** What a request does with one user. */
+    record Change(List<StateEntry> entries, String warning) {
+        static Change to(StoredUser user) {
+            return new Change(List.of(UserTable.entry(user)), "");
+        }
+
+        static Change none(String warning) {
+            return new Change(List.of(), warning);
+        }
+    }
+
+    private final UserDirectory directory;
+    private final UserSources outside;
+    private final StateJournal journal;
+    private final Confirmations confirmations;
+
+    UserChanges(UserDirectory directory, UserSources outside, StateFeature state) {
+        this.directory = directory;
+        this.outside = outside;
+        this.journal = state.journal();
+        this.confirmations = state.confirmations();
+    }
+
+    /**
+     * Makes a change, and answers when it is confirmed.
+     *
+     * @param plan no other change comes in between
+     */
+    void make(Reply reply, Function<UserDirectory.View, Change> plan) {
+        confirmations.requireReplicas();
+        AtomicReference<String> warning = new AtomicReference<>();
+        journal.change(
+                () -> {
+                    UserDirectory.View view = directory.view();
+                    Change change = plan.apply(view);
+                    warning.set(change.warning);
+                    if (change.entries.isEmpty()) {
+                        return List.of();
+                    }
+                    requireRoom(view.table(), change.entries);
+                    List<StateEntry> entries = adoptions(view);
+                    entries.addAll(change.entries);
+                    return entries;
+                });
+        Optional<String> own = Optional.of(warning.get()).filter(it -> !it.isEmpty());
+        Confirmations.answer(confirmations.confirm().thenApply(it -> it.or(() -> own)), reply, new byte[0]);
+    }
+
+    /**
+     * The user that a request may change.
+     *
+     * @throws RequestRefused if there is none, or an ACL file defines it
+     */
+    StoredUser existing(UserDirectory.View view, String name) {
+        User user = known(view, name);
+        if (!view.sourceOf(name).isEmpty() && !isAdopted(view.sourceOf(name))) {
+            throw new RequestRefused(
+                    ResponseCode.ILLEGAL_OPERATION,
+                    "user '" + name + "' is an account of '" + view.sourceOf(name) + "': change it in that file");
+        }
+        return stored(view, user);
+    }
+
+    static User known(UserDirectory.View view, String name) {
+        return view.rules()
+                .user(name)
+                .orElseThrow(
+                        () ->
+                                new RequestRefused(
+                                        ResponseCode.USER_NOT_EXIST,
+                                        "user '" + name + "' does not exist: create it with 'mqadmin createUser'"));
+    }
+
+    /** A user as the table has it, or would have it. */
+    StoredUser stored(UserDirectory.View view, User user) {
+        return view.table()
+                .row(user.name())
+                .map(UserTable.Row::stored)
+                .orElseGet(
+                        () ->
+                                new StoredUser(
+                                        user.name(),
+                                        seal(user.name(), user.secrets()),
+                                        user.type(),
+                                        user.isEnabled(),
+                                        user.rules()));
+    }
+
+    List<String> seal(String name, List<Secret> secrets) {
+        if (!outside.keys().canSeal()) {
+            throw new RequestRefused(
+                    ResponseCode.ILLEGAL_OPERATION,
+                    "this broker has no key to encrypt passwords with: set "
+                            + UserSources.KEY_SETTINGS
+                            + ", the same on its slaves, and restart");
+        }
+        return outside.keys().seal(name, secrets);
+    }
+
+    /** Seals passwords for the keys that this master has now. Nobody waits for it: the former keys stay valid until then. */
+    void sealAgain() {
+        if (rowsToSeal().isEmpty()) {
+            return;
+        }
+        try {
+            journal.change(() -> rowsToSeal().stream().map(this::sealedAgain).toList());
+            log.info("the passwords of users are encrypted with this broker's present keys");
+        } catch (RequestRefused e) {
+            log.debug("passwords are encrypted again later problem={}", e.getMessage());
+        }
+    }
+
+    private List<UserTable.Row> rowsToSeal() {
+        return directory.view().table().rows().values().stream().filter(UserTable.Row::needsSealing).toList();
+    }
+
+    private StateEntry sealedAgain(UserTable.Row row) {
+        return UserTable.entry(row.stored().withSealed(seal(row.user().name(), row.user().secrets())));
+    }
+
+    private boolean isAdopted(String source) {
+        return source.equals(UserDirectory.INITIAL_USER) || outside.isMigrating();
+    }
+
+    private List<StateEntry> adoptions(UserDirectory.View view) {
+        List<StateEntry> entries = new ArrayList<>();
+        view.sources()
+                .forEach(
+                        (name, source) -> {
+                            if (isAdopted(source) && outside.keys().canSeal()) {
+                                entries.add(UserTable.entry(stored(view, known(view, name))));
+                            }
+                        });
+        return entries;
+    }
+
+    /** A table that is full still takes what revokes rights: deletions, and a few more bytes for a disabled user. */
+    private static void requireRoom(UserTable.Content table, List<StateEntry> entries) {
+        long bytes = table.rows().values().stream().mapToLong(UserTable.Row::bytes).sum();
+        for (StateEntry entry : entries) {
+            if (UserTable.isDeletion(entry)) {
+                continue;
+            }
+            Optional<UserTable.Row> row = table.row(entry.key());
+            int growth = entry.value().length - row.map(UserTable.Row::bytes).orElse(0);
+            if (row.isEmpty() && table.rows().size() >= MAX_USERS) {
+                throw new RequestRefused(
+                        ResponseCode.ILLEGAL_OPERATION,
+                        "a broker has at most " + MAX_USERS + " users: delete some first");
+            }
+            if (growth > Long.BYTES && bytes + growth > MAX_TABLE_BYTES) {
+                throw new RequestRefused(
+                        ResponseCode.ILLEGAL_OPERATION,
+                        "users and rules take at most "
+                                + (MAX_TABLE_BYTES >> 20)
+                                + " MiB: delete some, or cover many resources with a prefix like Topic:orders-*");
+            }
+        }
+    }
+}

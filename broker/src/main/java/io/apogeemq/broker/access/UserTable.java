@@ -1,0 +1,136 @@
+package io.apogeemq.broker.access;
+
+import io.apogeemq.broker.state.StateEntry;
+import io.apogeemq.broker.state.StateTable;
+import io.apogeemq.common.access.User;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireJson;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * The users that administrators have created; stored in {@code config/users.json}. An entry of the journal has the name and
+ * the whole user as JSON. A deleted user that settings or files could bring back leaves a tombstone.
+ *
+ * <p>Threads: used under the lock of the journal; others get each new content through the listener.
+ */
+final class UserTable implements StateTable {
+    private static final String NAME = "users";
+    private static final String DELETED = "deleted";
+
+    /**
+     * @param user has no secret if no key fits
+     * @param needsSealing a key was added or removed since its passwords were sealed
+     */
+    record Row(StoredUser stored, User user, boolean needsSealing, int bytes) {
+        boolean isLocked() {
+            return user.secrets().isEmpty();
+        }
+    }
+
+    /** Never changed once it is published. */
+    record Content(SortedMap<String, Row> rows, SortedSet<String> deleted) {
+        static Content empty() {
+            return new Content(new TreeMap<>(), new TreeSet<>());
+        }
+
+        Optional<Row> row(String name) {
+            return Optional.ofNullable(rows.get(name));
+        }
+
+        /** Whether the table overrules what settings and files say about this name. */
+        boolean overrules(String name) {
+            return rows.containsKey(name) || deleted.contains(name);
+        }
+    }
+
+    private final KeyRing keys;
+    private final Consumer<Content> listener;
+    private Content content = Content.empty(); // guarded by the lock of the journal
+
+    UserTable(KeyRing keys, Consumer<Content> listener) {
+        this.keys = keys;
+        this.listener = listener;
+    }
+
+    static StateEntry entry(StoredUser user) {
+        return new StateEntry(NAME, user.name(), user.toJson());
+    }
+
+    static StateEntry removal(String name) {
+        return StateEntry.removal(NAME, name);
+    }
+
+    static StateEntry tombstone(String name) {
+        return new StateEntry(
+                NAME, name, WireJson.bytes(out -> out.beginObject().member(DELETED, true).endObject()));
+    }
+
+    static boolean isDeletion(StateEntry entry) {
+        return entry.isRemoval() || Arrays.equals(entry.value(), tombstone(entry.key()).value());
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public String fileName() {
+        return "users.json";
+    }
+
+    @Override
+    public void apply(List<StateEntry> entries, long endOffset) {
+        var next = new Content(new TreeMap<>(content.rows), new TreeSet<>(content.deleted));
+        for (StateEntry entry : entries) {
+            next.rows.remove(entry.key());
+            next.deleted.remove(entry.key());
+            if (!isDeletion(entry)) {
+                next.rows.put(entry.key(), rowOf(StoredUser.read(WireJson.object(entry.value()))));
+            } else if (!entry.isRemoval()) {
+                next.deleted.add(entry.key());
+            }
+        }
+        publish(next);
+    }
+
+    @Override
+    public Consumer<JsonOut> snapshot() {
+        Content now = content;
+        return out ->
+                out.strings(DELETED, now.deleted)
+                        .objects("users", now.rows.values().stream().map(Row::stored).toList());
+    }
+
+    @Override
+    public void restore(JsonObject snapshot) {
+        Content read = Content.empty();
+        read.deleted.addAll(snapshot.arrayOrEmpty(DELETED).toStrings());
+        for (StoredUser user : snapshot.arrayOrEmpty("users").toObjects(StoredUser::read)) {
+            read.rows.put(user.name(), rowOf(user));
+        }
+        publish(read);
+    }
+
+    private Row rowOf(StoredUser stored) {
+        Optional<KeyRing.Opened> opened = keys.open(stored.name(), stored.sealed());
+        return new Row(
+                stored,
+                stored.toUser(opened.map(KeyRing.Opened::secrets).orElse(List.of())),
+                opened.isPresent() && !opened.get().isCurrent(),
+                stored.toJson().length);
+    }
+
+    private void publish(Content next) {
+        content = next;
+        listener.accept(next);
+    }
+}

@@ -1,0 +1,173 @@
+package io.apogeemq.broker.access;
+
+import io.apogeemq.common.config.NearestName;
+import io.apogeemq.common.error.ErrorCategory;
+import io.apogeemq.common.error.MqException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.events.AliasEvent;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
+
+/**
+ * A YAML file as texts, lists and mappings with their lines. No object is constructed, and no scalar converted.
+ *
+ * <p>Errors and warnings name file and line. They quote nothing, not even the parser's message: any part may be a secret.
+ */
+final class YamlFile {
+    static final int MAX_BYTES = 4 << 20;
+    static final int MAX_DEPTH = 16;
+    static final int MAX_ALIASES = 50;
+
+    private static final int MAX_MERGE_DEPTH = 3;
+    private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
+
+    private final Path path;
+    private final Consumer<String> warnings;
+
+    YamlFile(Path path, Consumer<String> warnings) {
+        this.path = path;
+        this.warnings = warnings;
+    }
+
+    /** Empty if the file has only comments. */
+    Optional<Node> parse(byte[] content) {
+        if (content.length > MAX_BYTES) {
+            throw problem(Optional.empty(), "the file is larger than " + (MAX_BYTES >> 20) + " MiB");
+        }
+        String text = decode(content);
+        LoadSettings settings = LoadSettings.builder().setCodePointLimit(MAX_BYTES).build();
+        try {
+            checkLimits(new Parse(settings).parseString(text));
+            return new Compose(settings).composeString(text).filter(root -> !isNull(root));
+        } catch (MarkedYamlEngineException e) {
+            throw problem(
+                    e.getProblemMark(),
+                    "this is not valid YAML"
+                            + e.getContextMark().map(it -> " (begun in line " + (it.getLine() + 1) + ")").orElse("")
+                            + ": indent with spaces, and quote a value that begins with * or another sign");
+        } catch (YamlEngineException e) {
+            throw problem(Optional.empty(), "the file has a control character, or is not YAML");
+        }
+    }
+
+    private String decode(byte[] content) {
+        try (Reader reader = new YamlUnicodeReader(new ByteArrayInputStream(content))) {
+            StringWriter text = new StringWriter();
+            reader.transferTo(text);
+            return text.toString();
+        } catch (IOException e) {
+            throw problem(Optional.empty(), "the file is not in UTF-8: save it in that encoding");
+        }
+    }
+
+    /** Before composing, which is recursive. */
+    private void checkLimits(Iterable<Event> events) {
+        int depth = 0;
+        int aliases = 0;
+        for (Event event : events) {
+            if (event instanceof CollectionStartEvent && ++depth > MAX_DEPTH) {
+                throw problem(event.getStartMark(), "this is nested deeper than " + MAX_DEPTH + " levels");
+            } else if (event instanceof AliasEvent && ++aliases > MAX_ALIASES) {
+                throw problem(event.getStartMark(), "a file has at most " + MAX_ALIASES + " aliases");
+            } else if (event instanceof CollectionEndEvent) {
+                depth--;
+            }
+        }
+    }
+
+    /** The members that have a value. Unknown keys are ignored with a warning, as RocketMQ ignores them. */
+    Map<String, Node> mapping(Node node, List<String> keys) {
+        Map<String, Node> members = members(node, keys, 0);
+        members.values().removeIf(YamlFile::isNull);
+        return members;
+    }
+
+    private Map<String, Node> members(Node node, List<String> keys, int mergeDepth) {
+        if (!(node instanceof MappingNode mapping) || mergeDepth > MAX_MERGE_DEPTH) {
+            throw problem(node, "expected keys like '" + keys.get(0) + ": ' here, with a space after the colon");
+        }
+        Map<String, Node> members = new HashMap<>();
+        for (NodeTuple member : mapping.getValue()) {
+            String key = text(member.getKeyNode());
+            if (members.put(key, member.getValueNode()) != null) {
+                throw problem(member.getKeyNode(), "this key is there twice: is a '-' missing?");
+            }
+            if (!keys.contains(key) && !key.equals("<<")) {
+                Optional<String> meant = NearestName.to(key, keys);
+                if (meant.isPresent()) { // ignoring it could drop a DENY
+                    throw problem(member.getKeyNode(), "unknown key: did you mean '" + meant.get() + "'?");
+                }
+                warn(member.getKeyNode(), "an unknown key is ignored");
+            }
+        }
+        if (members.containsKey("<<")) {
+            for (Node merged : list(members.remove("<<"))) {
+                members(merged, keys, mergeDepth + 1).forEach(members::putIfAbsent);
+            }
+        }
+        return members;
+    }
+
+    /** The elements that have a value. Anything else than a list counts as its only element. */
+    List<Node> list(Node node) {
+        List<Node> all = node instanceof SequenceNode sequence ? sequence.getValue() : List.of(node);
+        return all.stream().filter(it -> !isNull(it)).toList();
+    }
+
+    String text(Node node) {
+        if (!(node instanceof ScalarNode scalar)) {
+            throw problem(node, "expected one value here: quote it if it has a colon, or begins with [ or {");
+        }
+        if (!scalar.getTag().getValue().startsWith(Tag.PREFIX) && !scalar.getTag().equals(Tag.ENV_TAG)) {
+            throw problem(node, "quote a value that begins with !");
+        }
+        return scalar.getValue();
+    }
+
+    private static boolean isNull(Node node) {
+        return node instanceof ScalarNode scalar
+                && scalar.isPlain()
+                && NULLS.contains(scalar.getValue())
+                && scalar.getTag().getValue().startsWith(Tag.PREFIX);
+    }
+
+    void warn(Node node, String text) {
+        warnings.accept(place(node.getStartMark()) + text);
+    }
+
+    MqException problem(Node node, String text) {
+        return problem(node.getStartMark(), text);
+    }
+
+    private MqException problem(Optional<Mark> mark, String text) {
+        return new MqException(ErrorCategory.CALLER, place(mark) + text);
+    }
+
+    private String place(Optional<Mark> mark) {
+        return path + mark.map(it -> ":" + (it.getLine() + 1)).orElse("") + ": ";
+    }
+}
