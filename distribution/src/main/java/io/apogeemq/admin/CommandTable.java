@@ -69,6 +69,11 @@ import io.apogeemq.admin.topic.TopicStatus;
 import io.apogeemq.admin.topic.UpdateOrderConf;
 import io.apogeemq.admin.topic.UpdateTopic;
 import io.apogeemq.admin.topic.UpdateTopicPerm;
+import io.apogeemq.admin.user.ChangeAcls;
+import io.apogeemq.admin.user.ChangeUsers;
+import io.apogeemq.admin.user.CopyUsers;
+import io.apogeemq.admin.user.ExplainAccess;
+import io.apogeemq.admin.user.ShowUsers;
 import io.apogeemq.common.config.NearestName;
 import java.util.List;
 import java.util.Optional;
@@ -138,6 +143,19 @@ final class CommandTable {
                         CleanUp.ofExpiredLog(),
                         CleanUp.ofExpiredQueues(),
                         CleanUp.ofUnusedTopics(),
+                        ChangeUsers.create(),
+                        ChangeUsers.update(),
+                        ChangeUsers.delete(),
+                        ShowUsers.getUser(),
+                        ShowUsers.listUser(),
+                        CopyUsers.users(),
+                        ChangeAcls.create(),
+                        ChangeAcls.update(),
+                        ChangeAcls.delete(),
+                        ShowUsers.getAcl(),
+                        ShowUsers.listAcl(),
+                        CopyUsers.acls(),
+                        ExplainAccess.command(),
                         ExportMetadata.command(),
                         ImportMetadata.command(),
                         ExportConfigs.command(),

@@ -102,6 +102,7 @@ public final class Invocation implements AutoCloseable {
         Optional<String> server =
                 arguments
                         .text("brokerAddr")
+                        .or(() -> arguments.text("fromBroker"))
                         .or(() -> arguments.text("controllerAddress"))
                         .or(() -> arguments.text("broker").filter(it -> it.contains(":")));
         if (server.isPresent() && !server.get().contains(":")) {

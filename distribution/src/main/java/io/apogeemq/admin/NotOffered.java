@@ -23,11 +23,8 @@ final class NotOffered {
     static final List<Reason> COMMANDS =
             List.of(
                     new Reason(
-                            "createUser updateUser deleteUser getUser listUser copyUser createAcl updateAcl deleteAcl getAcl listAcl copyAcl",
-                            "this version has no users and access control lists; restrict access to the ports in the network"),
-                    new Reason(
                             "updateAclConfig deleteAclConfig deleteAccessConfig getAclConfig getAccessConfigSubCommand clusterAclConfigVersion updateGlobalWhiteAddr",
-                            "this version has no ACL files; restrict access to the ports in the network"),
+                            "edit plain_acl.yml, which brokers reload, or use 'mqadmin createUser' and 'mqadmin createAcl'"),
                     new Reason(
                             "exportPopRecord",
                             "leases of popped messages are kept in the log, so there is nothing to move; 'mqadmin explainConsumer' shows what a group waits for"),

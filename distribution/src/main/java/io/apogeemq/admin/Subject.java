@@ -6,6 +6,7 @@ public enum Subject {
     GROUPS("Consumer groups"),
     CLUSTER("Cluster and brokers"),
     NAME_SERVERS("NameServers and controllers"),
+    USERS("Users and their rights"),
     METADATA("Topics and groups in files"),
     SCALING("Peaks, backlog and growth"),
     MESSAGES("Messages"),

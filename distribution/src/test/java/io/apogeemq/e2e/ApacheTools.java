@@ -4,11 +4,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Apache's mqadmin, release 5.5: one process for all commands. Confined to the test's thread. */
+/** Apache's mqadmin, by default of release 5: one process for all commands. Confined to the test's thread. */
 public final class ApacheTools implements AutoCloseable {
     private final OsProcess process;
 
     public ApacheTools(Path folder) {
+        this(folder, Peer.ROCKETMQ_5);
+    }
+
+    public ApacheTools(Path folder, Peer peer) {
         process =
                 OsProcess.start(
                         "apache-tools",
@@ -21,7 +25,7 @@ public final class ApacheTools implements AutoCloseable {
                                 "-XX:TieredStopAtLevel=1",
                                 "-Duser.home=" + folder.resolve("home"),
                                 "-cp",
-                                Peer.ROCKETMQ_5.clientClassPath(),
+                                peer.clientClassPath(),
                                 "io.apogeemq.witness.Tools"));
         process.awaitLine("@ready"::equals, "@ready");
     }

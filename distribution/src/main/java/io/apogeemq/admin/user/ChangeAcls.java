@@ -1,0 +1,116 @@
+package io.apogeemq.admin.user;
+
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.client.admin.Users;
+import io.apogeemq.common.access.Action;
+import io.apogeemq.common.access.AddressSet;
+import io.apogeemq.common.access.Decision;
+import io.apogeemq.common.access.PolicyType;
+import io.apogeemq.common.access.Resource;
+import io.apogeemq.common.access.Rule;
+import io.apogeemq.remoting.protocol.user.AclInfo;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.commons.cli.Options;
+
+/** Sets and deletes the rules of a user. */
+public final class ChangeAcls {
+    private static final String RESOURCES = "like Topic:orders,Group:billing-*,Cluster:* or *";
+
+    private ChangeAcls() {}
+
+    public static Command create() {
+        return put("create", "add rules to a user; they replace earlier ones for the same resources");
+    }
+
+    public static Command update() {
+        return put("update", "replace a user's rules for some resources; the same as createAcl");
+    }
+
+    private static Command put(String verb, String purpose) {
+        return new Command(
+                Subject.USERS,
+                verb + "Acl",
+                purpose,
+                forOneSubject()
+                        .addOption(OptionTexts.required("r", "resources", RESOURCES))
+                        .addOption(OptionTexts.required("a", "actions", "some of Pub,Sub,Create,Update,Delete,Get,List; or All"))
+                        .addOption(OptionTexts.required("d", "decision", "Allow or Deny"))
+                        .addOption(OptionTexts.value("i", "sourceIp", "only from these addresses, like 10.0.0.0/8,::1")),
+                List.of("-c DefaultCluster -s User:billing -r Topic:orders,Group:billing -a Sub -d Allow"),
+                call -> put(call, verb));
+    }
+
+    public static Command delete() {
+        return new Command(
+                Subject.USERS,
+                "deleteAcl",
+                "delete rules of a user",
+                forOneSubject().addOption(OptionTexts.value("r", "resources", RESOURCES + " (default: all its rules)")),
+                List.of("-c DefaultCluster -s User:billing -r Topic:orders"),
+                ChangeAcls::delete);
+    }
+
+    private static Options forOneSubject() {
+        return UserOptions.onBrokers()
+                .addOption(OptionTexts.required("s", "subject", "the user, like User:billing"))
+                .addOption(OptionTexts.value("policyType", "Custom, or Default for where no custom rule matches (default: Custom)"));
+    }
+
+    private static void put(Invocation call, String verb) {
+        String name = UserOptions.required(call, "subject", AclInfo::usernameOf);
+        PolicyType policy = policyIn(call).orElse(PolicyType.CUSTOM);
+        Set<Action> actions = UserOptions.required(call, "actions", it -> Action.parseAll(UserOptions.split(it)));
+        Decision decision = UserOptions.required(call, "decision", Decision::parse);
+        AddressSet sources = UserOptions.optional(call, "sourceIp", ChangeAcls::addresses).orElse(AddressSet.NONE);
+        List<Rule> rules =
+                UserOptions.required(call, "resources", ChangeAcls::resources).stream()
+                        .map(resource -> new Rule(policy, resource, actions, sources, decision))
+                        .toList();
+        UserOptions.changeEach(call, verb + " acl", name, address -> call.admin().users().putRules(address, name, rules));
+    }
+
+    private static void delete(Invocation call) {
+        String name = UserOptions.required(call, "subject", AclInfo::usernameOf);
+        Optional<List<Resource>> resources = UserOptions.optional(call, "resources", ChangeAcls::resources);
+        if (resources.isEmpty() && policyIn(call).isPresent()) {
+            throw new UsageProblem("--policyType needs --resources");
+        }
+        PolicyType policy = policyIn(call).orElse(PolicyType.CUSTOM);
+        Users users = call.admin().users();
+        UserOptions.changeEach(
+                call,
+                "delete acl",
+                name,
+                address ->
+                        resources.isEmpty()
+                                ? users.deleteRules(address, name)
+                                : resources.get().stream()
+                                        .map(resource -> users.deleteRules(address, name, policy, resource))
+                                        .filter(warning -> !warning.isEmpty())
+                                        .distinct()
+                                        .collect(Collectors.joining("; ")));
+    }
+
+    private static Optional<PolicyType> policyIn(Invocation call) {
+        return UserOptions.optional(call, "policyType", PolicyType::parse);
+    }
+
+    private static AddressSet addresses(String list) {
+        AddressSet addresses = AddressSet.parse(list);
+        if (addresses.isEmpty()) {
+            throw new UsageProblem("--sourceIp names no address; leave it out for all addresses");
+        }
+        return addresses;
+    }
+
+    private static List<Resource> resources(String list) {
+        return UserOptions.split(list).stream().map(Resource::parse).distinct().toList();
+    }
+}

@@ -1,0 +1,74 @@
+package io.apogeemq.admin.user;
+
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.Targets;
+import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.common.access.Action;
+import io.apogeemq.common.access.IpAddress;
+import io.apogeemq.common.access.Resource;
+import io.apogeemq.remoting.protocol.user.AccessExplanation;
+import java.io.PrintStream;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Asks brokers whether a user may do something, and which rule decides. */
+public final class ExplainAccess {
+    private static final int DENIED = 3;
+
+    private ExplainAccess() {}
+
+    public static Command command() {
+        return new Command(
+                Subject.USERS,
+                "explainAccess",
+                "say whether a user may do something, and which rule decides",
+                UserOptions.onBrokers()
+                        .addOption(OptionTexts.required("u", "username", "name of the user"))
+                        .addOption(OptionTexts.required("a", "action", "Pub, Sub, Create, Update, Delete, Get or List"))
+                        .addOption(OptionTexts.required("r", "resource", "like Topic:orders, Group:billing or Cluster:DefaultCluster"))
+                        .addOption(OptionTexts.value("i", "sourceIp", "the client's address (default: this machine's)")),
+                List.of("-c DefaultCluster -u billing -a Sub -r Topic:orders -i 10.0.0.7"),
+                ExplainAccess::run);
+    }
+
+    private static void run(Invocation call) {
+        String name = call.arguments().require("username");
+        Action action = UserOptions.required(call, "action", Action::parse);
+        Resource resource = UserOptions.required(call, "resource", Resource::parse);
+        if (resource.isPrefix()) {
+            throw new UsageProblem("--resource must name one topic, group or cluster, without *");
+        }
+        String from = UserOptions.optional(call, "sourceIp", IpAddress::parse).map(IpAddress::toString).orElse("");
+        Targets targets = Targets.of(call);
+        Map<String, AccessExplanation> answers = new LinkedHashMap<>();
+        targets.each(it -> answers.put(it, call.admin().users().explain(it, name, action, resource, from)));
+        call.answer(
+                json -> targets.writeDone(json.beginObject()).objectsByName("explanations", answers).endObject(),
+                out -> answers.forEach((broker, answer) -> print(out, broker, name, action, answer)));
+        targets.requireAll();
+        if (!answers.values().stream().allMatch(AccessExplanation::isAllowed)) {
+            call.exitWith(DENIED);
+        }
+    }
+
+    private static void print(PrintStream out, String broker, String name, Action action, AccessExplanation answer) {
+        out.println(
+                broker
+                        + ": "
+                        + (answer.isAllowed() ? "ALLOWED " : "DENIED ")
+                        + action
+                        + " on "
+                        + answer.resource()
+                        + " for "
+                        + name
+                        + " from "
+                        + answer.sourceIp());
+        out.println("  because " + answer.reason());
+        answer.overruled().forEach(rule -> out.println("  overruled: " + rule));
+        answer.notes().forEach(note -> out.println("  note: " + note));
+    }
+}

@@ -1,0 +1,40 @@
+package io.apogeemq.admin.user;
+
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.common.access.Secret;
+import io.apogeemq.common.access.SecretFile;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.apache.commons.cli.OptionGroup;
+
+/** The ways to give a password. A file keeps it out of the list of processes, and the history of the shell. */
+final class PasswordOptions {
+    private PasswordOptions() {}
+
+    static OptionGroup group(boolean isRequired) {
+        OptionGroup group = new OptionGroup();
+        group.addOption(OptionTexts.value("p", "password", "the password; other users of this machine can see it"));
+        group.addOption(OptionTexts.value("passwordFile", "a file whose only line is the password; -: standard input"));
+        group.setRequired(isRequired);
+        return group;
+    }
+
+    static Optional<Secret> read(Invocation call) {
+        if (call.arguments().has("password")) {
+            return Optional.of(UserOptions.required(call, "password", Secret::of));
+        }
+        return UserOptions.optional(call, "passwordFile", PasswordOptions::fromFile);
+    }
+
+    private static Secret fromFile(String name) {
+        List<Secret> lines =
+                name.equals("-") ? SecretFile.read(System.in, "standard input") : SecretFile.read(Path.of(name));
+        if (lines.size() != 1) {
+            throw new UsageProblem("--passwordFile: expected one line with the password, found " + lines.size());
+        }
+        return lines.get(0);
+    }
+}

@@ -1,0 +1,63 @@
+package io.apogeemq.admin.user;
+
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Targets;
+import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.common.error.MqException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.apache.commons.cli.Options;
+
+/** What the commands about users share. */
+final class UserOptions {
+    private UserOptions() {}
+
+    static Options onBrokers() {
+        return new Options().addOptionGroup(OptionTexts.brokerOrCluster());
+    }
+
+    /** Parses an option here, so that a mistake is reported before any broker is changed. */
+    static <T> T required(Invocation call, String option, Function<String, T> parser) {
+        String text = call.arguments().require(option);
+        try {
+            return parser.apply(text);
+        } catch (MqException e) {
+            throw new UsageProblem("--" + option + ": " + e.getMessage());
+        }
+    }
+
+    /** An empty value is a mistake: an unset shell variable must not widen a rule or a deletion. */
+    static <T> Optional<T> optional(Invocation call, String option, Function<String, T> parser) {
+        return call.arguments().has(option) ? Optional.of(required(call, option, parser)) : Optional.empty();
+    }
+
+    static List<String> split(String list) {
+        return Arrays.stream(list.split(",", -1)).map(String::strip).toList();
+    }
+
+    /**
+     * Makes a change on each target, and prints RocketMQ's line for it.
+     *
+     * @param change takes an address, and returns a warning
+     */
+    static void changeEach(Invocation call, String what, String user, UnaryOperator<String> change) {
+        Targets targets = Targets.of(call);
+        targets.each(
+                address -> {
+                    warn(call, address, change.apply(address));
+                    call.line(what + " to " + address + " success.");
+                });
+        targets.finish(call, json -> json.member("username", user));
+    }
+
+    static void warn(Invocation call, String address, String remark) {
+        // RocketMQ's brokers leave this text in their successful answers.
+        if (!remark.isEmpty() && !remark.equals("not set any response code")) {
+            call.warn(address + ": " + remark);
+        }
+    }
+}
