@@ -37,8 +37,14 @@ class ApacheUserCommandsIT {
     @Test
     void release5ManagesUsersAndAcls() throws IOException {
         try (ApacheTools apache = tools(Peer.ROCKETMQ_5)) {
-            repeat(apache, "createUser -u shop -p hush-shop -t Normal", () -> broker.done("listUser -c DefaultCluster").contains("shop"));
-            apache.awaitPrinted("success", at("createAcl -s User:shop -r Topic:orders,Group:g -a PUB,SUB -d Allow -i 127.0.0.1"));
+            repeat(
+                    apache,
+                    "createUser -u shop -p hush-shop -t Normal",
+                    () -> broker.done("listUser -c DefaultCluster").contains("shop"));
+            apache.awaitPrinted(
+                    "success",
+                    at(
+                            "createAcl -s User:shop -r Topic:orders,Group:g -a PUB,SUB -d Allow -i 127.0.0.1"));
             assertTrue(broker.canSend("shop", "hush-shop"));
             apache.awaitPrinted("Normal", at("getUser -u shop"));
             apache.awaitPrinted("shop", at("listUser"));
@@ -48,7 +54,8 @@ class ApacheUserCommandsIT {
 
             apache.awaitPrinted("success", at("updateUser -u shop -p hush-later"));
             assertTrue(broker.canSend("shop", "hush-later"));
-            apache.awaitPrinted("success", at("updateAcl -s User:shop -r Topic:orders -a Pub -d Deny"));
+            apache.awaitPrinted(
+                    "success", at("updateAcl -s User:shop -r Topic:orders -a Pub -d Deny"));
             assertFalse(broker.canSend("shop", "hush-later"));
             apache.awaitPrinted("success", at("deleteAcl -s User:shop -r Topic:orders"));
             String rules = broker.done("getAcl -s User:shop -c DefaultCluster");
@@ -61,13 +68,19 @@ class ApacheUserCommandsIT {
     @Test
     void release4EditsTheAclFile() throws IOException {
         try (ApacheTools apache = tools(Peer.ROCKETMQ_4)) {
-            apache.awaitPrinted("success", at("updateAclConfig -a warehouse -s hush-warehouse -i DENY -u SUB -t orders=PUB|SUB,other=DENY"));
+            apache.awaitPrinted(
+                    "success",
+                    at(
+                            "updateAclConfig -a warehouse -s hush-warehouse -i DENY -u SUB -t orders=PUB|SUB,other=DENY"));
             assertTrue(broker.canSend("warehouse", "hush-warehouse"));
             apache.awaitPrinted("success", at("updateGlobalWhiteAddr -g 192.0.2.*,198.51.100.1-9"));
             assertTrue(Files.readString(ACL_FILE).contains("198.51.100.1-9"));
             apache.awaitPrinted(ACL_FILE.toString(), at("clusterAclConfigVersion"));
 
-            repeat(apache, "deleteAclConfig -a warehouse", () -> !broker.canSend("warehouse", "hush-warehouse"));
+            repeat(
+                    apache,
+                    "deleteAclConfig -a warehouse",
+                    () -> !broker.canSend("warehouse", "hush-warehouse"));
             assertFalse(Files.readString(ACL_FILE).contains("warehouse"));
         }
     }
@@ -86,7 +99,11 @@ class ApacheUserCommandsIT {
         Path home = FOLDER.resolve(peer.name());
         Files.writeString(
                 Files.createDirectories(home.resolve("conf")).resolve("tools.yml"),
-                "accessKey: " + GuardedBroker.ROOT + "\nsecretKey: " + GuardedBroker.ROOT_SECRET + "\n");
+                "accessKey: "
+                        + GuardedBroker.ROOT
+                        + "\nsecretKey: "
+                        + GuardedBroker.ROOT_SECRET
+                        + "\n");
         return new ApacheTools(home, peer);
     }
 

@@ -32,12 +32,21 @@ final class GuardedBroker implements AutoCloseable {
                                 "mappedFileSizeCommitLog=16777216",
                                 "authenticationEnabled=true",
                                 "authorizationEnabled=true",
-                                "initAuthenticationUser={\"username\":\"%s\",\"password\":\"%s\"}".formatted(ROOT, ROOT_SECRET),
+                                "initAuthenticationUser={\"username\":\"%s\",\"password\":\"%s\"}"
+                                        .formatted(ROOT, ROOT_SECRET),
                                 "innerClientAuthenticationCredentials={\"accessKey\":\"inner\",\"secretKey\":\"hush-inner\"}"));
         words.addAll(List.of(settings));
-        server = StandaloneServer.start(home, 0, BrokerConfigKeys.SCHEMA.resolver().words(words).resolve(), Optional.empty());
-        Deadline.await(() -> run("clusterList").out().contains("broker-a"), () -> "the NameServer does not know the broker");
-        try (AdminClient admin = AdminClient.connect(nameServer(), new Credentials(ROOT, ROOT_SECRET))) {
+        server =
+                StandaloneServer.start(
+                        home,
+                        0,
+                        BrokerConfigKeys.SCHEMA.resolver().words(words).resolve(),
+                        Optional.empty());
+        Deadline.await(
+                () -> run("clusterList").out().contains("broker-a"),
+                () -> "the NameServer does not know the broker");
+        try (AdminClient admin =
+                AdminClient.connect(nameServer(), new Credentials(ROOT, ROOT_SECRET))) {
             address = admin.cluster().master("broker-a").address();
         }
     }
@@ -57,7 +66,13 @@ final class GuardedBroker implements AutoCloseable {
 
     CommandLineRun runAs(String user, String secret, String line) {
         return CommandLineRun.in(
-                Map.of("NAMESRV_ADDR", nameServer(), "ROCKETMQ_ACCESS_KEY", user, "ROCKETMQ_SECRET_KEY", secret),
+                Map.of(
+                        "NAMESRV_ADDR",
+                        nameServer(),
+                        "ROCKETMQ_ACCESS_KEY",
+                        user,
+                        "ROCKETMQ_SECRET_KEY",
+                        secret),
                 line.split(" "));
     }
 

@@ -40,10 +40,17 @@ class UserCommandsTest {
                 broker.done("createUser -u shop --passwordFile " + secret + ALL));
         assertFalse(broker.canSend("shop", "hush-shop"));
 
-        broker.done("createAcl -s User:shop -r Topic:order*,Group:g -a pub,Sub -d Allow -i 127.0.0.0/8" + ALL);
+        broker.done(
+                "createAcl -s User:shop -r Topic:order*,Group:g -a pub,Sub -d Allow -i 127.0.0.0/8"
+                        + ALL);
         assertTrue(broker.canSend("shop", "hush-shop"));
-        assertTrue(broker.done("listUser -f sho" + ALL).contains("\nshop ****** Normal enable broker\n"));
-        assertTrue(broker.done("listAcl -r order" + ALL).contains("\nUser:shop Custom Topic:order* [Pub, Sub] [127.0.0.0/8] Allow\n"));
+        assertTrue(
+                broker.done("listUser -f sho" + ALL)
+                        .contains("\nshop ****** Normal enable broker\n"));
+        assertTrue(
+                broker.done("listAcl -r order" + ALL)
+                        .contains(
+                                "\nUser:shop Custom Topic:order* [Pub, Sub] [127.0.0.0/8] Allow\n"));
         assertFalse(broker.done("listUser --output json" + ALL).contains("hush"));
 
         broker.done("updateUser -u shop -s disable" + ALL);
@@ -51,7 +58,8 @@ class UserCommandsTest {
 
         broker.done("deleteUser -u shop" + ALL);
         assertEquals(1, broker.run("getUser -u shop" + ALL).exitCode());
-        assertTrue(broker.run("deleteUser -u shop" + ALL).err().contains("there was no user 'shop'"));
+        assertTrue(
+                broker.run("deleteUser -u shop" + ALL).err().contains("there was no user 'shop'"));
         broker.done("createUser -u shop -p hush-shop" + ALL);
         assertFalse(broker.canSend("shop", "hush-shop"), "its rules went with it");
     }
@@ -64,7 +72,10 @@ class UserCommandsTest {
         broker.done("updateUser -u turning --rotate -p second" + ALL);
         assertTrue(broker.canSend("turning", "first") && broker.canSend("turning", "second"));
         assertTrue(broker.done("getUser -u turning" + ALL).contains("turning rotating"));
-        assertTrue(broker.run("updateUser -u turning --rotate -p third" + ALL).err().contains("--finishRotation"));
+        assertTrue(
+                broker.run("updateUser -u turning --rotate -p third" + ALL)
+                        .err()
+                        .contains("--finishRotation"));
 
         broker.done("updateUser -u turning --finishRotation" + ALL);
         assertFalse(broker.canSend("turning", "first"));
@@ -79,8 +90,11 @@ class UserCommandsTest {
     void aRuleReplacesTheOneForItsResourceAndSaysSo() {
         createSender("changing", "secret");
 
-        CommandLineRun update = broker.run("updateAcl -s User:changing -r Topic:orders -a Sub -d Allow" + ALL);
-        assertTrue(update.err().contains("replaced the rule 'Allow Pub on Topic:orders'"), update::toString);
+        CommandLineRun update =
+                broker.run("updateAcl -s User:changing -r Topic:orders -a Sub -d Allow" + ALL);
+        assertTrue(
+                update.err().contains("replaced the rule 'Allow Pub on Topic:orders'"),
+                update::toString);
         assertFalse(broker.canSend("changing", "secret"));
 
         broker.done("createAcl -s User:changing -r * -a All -d Allow --policyType Default" + ALL);
@@ -109,15 +123,24 @@ class UserCommandsTest {
                         """,
                 denied.out());
         assertEquals(3, denied.exitCode());
-        assertTrue(broker.done(explain + " -a Pub -r Topic:%RETRY%billing").contains("on Group:billing for billing from 127.0.0.1"));
-        assertTrue(broker.run(explain + " -a Sub -r Topic:SCHEDULE_TOPIC_XXXX").out().contains("only super users"));
-        assertTrue(broker.run(explain + " -a Get -r Group:other --output json").out().contains("\"allowed\":false"));
+        assertTrue(
+                broker.done(explain + " -a Pub -r Topic:%RETRY%billing")
+                        .contains("on Group:billing for billing from 127.0.0.1"));
+        assertTrue(
+                broker.run(explain + " -a Sub -r Topic:SCHEDULE_TOPIC_XXXX")
+                        .out()
+                        .contains("only super users"));
+        assertTrue(
+                broker.run(explain + " -a Get -r Group:other --output json")
+                        .out()
+                        .contains("\"allowed\":false"));
     }
 
     @Test
     void copiesUsersAndRulesToABrokerWithTheSameKey() throws IOException {
         createSender("moving", "hush-moving");
-        Path otherKey = Files.writeString(home.resolve("key"), "a key that only the new broker has");
+        Path otherKey =
+                Files.writeString(home.resolve("key"), "a key that only the new broker has");
 
         // It opens what the shared settings have sealed, but its own exports need its key file.
         try (var fresh = new GuardedBroker(home.resolve("b"), "passwordKeyFile=" + otherKey)) {
@@ -127,8 +150,12 @@ class UserCommandsTest {
             fresh.done("updateTopic -t orders" + ALL);
 
             assertTrue(fresh.canSend("moving", "hush-moving"));
-            CommandLineRun back = broker.run("copyUser -u moving -f " + fresh.address() + " -t " + broker.address());
-            assertTrue(back.exitCode() == 1 && back.err().contains("no key of this broker"), back::toString);
+            CommandLineRun back =
+                    broker.run(
+                            "copyUser -u moving -f " + fresh.address() + " -t " + broker.address());
+            assertTrue(
+                    back.exitCode() == 1 && back.err().contains("no key of this broker"),
+                    back::toString);
         }
     }
 

@@ -25,11 +25,16 @@ import java.util.function.BooleanSupplier;
 /** Says what the rules decide about a request, with the same view of special topics as {@link Rights}. Threads: admin. */
 final class AccessExplainer {
     private static final Verdict INTERNAL =
-            new Verdict(false, "only super users read or write the messages of an internal topic", Optional.empty());
+            new Verdict(
+                    false,
+                    "only super users read or write the messages of an internal topic",
+                    Optional.empty());
 
-    private record Question(String user, Action action, ResourceType type, String name, IpAddress from) {
+    private record Question(
+            String user, Action action, ResourceType type, String name, IpAddress from) {
         Question about(ResourceType otherType, String otherName) {
-            return new Question(user, action == Action.PUB ? Action.SUB : action, otherType, otherName, from);
+            return new Question(
+                    user, action == Action.PUB ? Action.SUB : action, otherType, otherName, from);
         }
     }
 
@@ -47,7 +52,8 @@ final class AccessExplainer {
         var header = ExplainAccessRequestHeader.read(request.fields());
         Resource resource = Resource.parse(header.resource());
         if (resource.isPrefix()) {
-            throw new RequestRefused(ResponseCode.INVALID_PARAMETER, "name one topic, group or cluster, without *");
+            throw new RequestRefused(
+                    ResponseCode.INVALID_PARAMETER, "name one topic, group or cluster, without *");
         }
         IpAddress from =
                 header.sourceIp().isEmpty()
@@ -55,18 +61,32 @@ final class AccessExplainer {
                         : IpAddress.parse(header.sourceIp());
         var asked =
                 new Question(
-                        header.username(), Action.parse(header.action()), resource.type().orElseThrow(), resource.name(), from);
+                        header.username(),
+                        Action.parse(header.action()),
+                        resource.type().orElseThrow(),
+                        resource.name(),
+                        from);
         Answers.body(reply, explain(directory.view(), asked));
     }
 
     private AccessExplanation explain(UserDirectory.View view, Question asked) {
         AccessRules rules = view.rules();
         List<Question> parts = partsOf(asked);
-        Question deciding = parts.stream().filter(it -> !decide(rules, it).isAllowed()).findFirst().orElse(parts.get(0));
+        Question deciding =
+                parts.stream()
+                        .filter(it -> !decide(rules, it).isAllowed())
+                        .findFirst()
+                        .orElse(parts.get(0));
         Verdict verdict = decide(rules, deciding);
         List<Rule> matching =
                 rules.user(asked.user)
-                        .map(it -> it.matching(deciding.action, deciding.type, deciding.name, asked.from))
+                        .map(
+                                it ->
+                                        it.matching(
+                                                deciding.action,
+                                                deciding.type,
+                                                deciding.name,
+                                                asked.from))
                         .orElse(List.of());
         List<String> notes = notesOn(view, asked);
         if (!parts.contains(asked)) {
@@ -78,7 +98,10 @@ final class AccessExplainer {
                 asked.from.toString(),
                 verdict.reason(),
                 verdict.rule().map(Rule::toString).orElse(""),
-                matching.stream().skip(verdict.rule().isPresent() ? 1 : 0).map(Rule::toString).toList(),
+                matching.stream()
+                        .skip(verdict.rule().isPresent() ? 1 : 0)
+                        .map(Rule::toString)
+                        .toList(),
                 notes);
     }
 
@@ -89,7 +112,9 @@ final class AccessExplainer {
         }
         String[] names = asked.name.substring(TopicName.RETRY_PREFIX.length()).split("\\+", 2);
         Question group = asked.about(ResourceType.GROUP, names[0]);
-        return names.length == 1 ? List.of(group) : List.of(group, asked.about(ResourceType.TOPIC, names[1]));
+        return names.length == 1
+                ? List.of(group)
+                : List.of(group, asked.about(ResourceType.TOPIC, names[1]));
     }
 
     private static Verdict decide(AccessRules rules, Question it) {

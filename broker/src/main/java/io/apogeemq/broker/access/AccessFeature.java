@@ -38,7 +38,10 @@ public final class AccessFeature {
     private final UserDirectory directory;
 
     public AccessFeature(
-            FeatureHost host, StateFeature state, UserSources outside, Optional<AccessFeature> before) {
+            FeatureHost host,
+            StateFeature state,
+            UserSources outside,
+            Optional<AccessFeature> before) {
         directory = before.isPresent() ? before.get().directory : open(state, outside);
         host.guard().useRules(directory::rules);
 
@@ -46,7 +49,8 @@ public final class AccessFeature {
         var users = new UserAdmin(directory, outside, changes);
         var acls = new AclAdmin(directory, changes);
         var accounts = new AccountAdmin(directory, outside.files(), host.identity(), host.clock());
-        var explainer = new AccessExplainer(directory, host.guard().config(), host.live()::isAccessLogOnly);
+        var explainer =
+                new AccessExplainer(directory, host.guard().config(), host.live()::isAccessLogOnly);
         Permission looking = SUPER_USER.reading();
         host.serve(AUTH_CREATE_USER, users::create, SUPER_USER, ADMIN, MASTER);
         host.serve(AUTH_UPDATE_USER, users::update, SUPER_USER, ADMIN, MASTER);
@@ -64,7 +68,12 @@ public final class AccessFeature {
         host.serve(EXPLAIN_ACCESS, explainer::explain, looking, ADMIN, ANY_ROLE);
         host.serve(UPDATE_AND_CREATE_ACL_CONFIG, accounts::update, SUPER_USER, ADMIN, ANY_ROLE);
         host.serve(DELETE_ACL_CONFIG, accounts::delete, SUPER_USER, ADMIN, ANY_ROLE);
-        host.serve(UPDATE_GLOBAL_WHITE_ADDRS_CONFIG, accounts::updateWhiteAddresses, SUPER_USER, ADMIN, ANY_ROLE);
+        host.serve(
+                UPDATE_GLOBAL_WHITE_ADDRS_CONFIG,
+                accounts::updateWhiteAddresses,
+                SUPER_USER,
+                ADMIN,
+                ANY_ROLE);
         host.serve(GET_BROKER_CLUSTER_ACL_INFO, accounts::versions, looking, ADMIN, ANY_ROLE);
         host.serve(GET_BROKER_CLUSTER_ACL_CONFIG, accounts::accounts, looking, ADMIN, ANY_ROLE);
 

@@ -18,7 +18,12 @@ import java.util.Set;
 
 /** An account of RocketMQ 4's ACL file, and what it means in rules. */
 record Account(
-        String name, Secret secret, AddressSet whiteAddresses, boolean isAdmin, Perms topics, Perms groups) {
+        String name,
+        Secret secret,
+        AddressSet whiteAddresses,
+        boolean isAdmin,
+        Perms topics,
+        Perms groups) {
 
     /** For topics, or for groups. */
     record Perms(Perm byDefault, Map<String, Perm> byName) {
@@ -51,14 +56,28 @@ record Account(
             groups.addRules(ResourceType.GROUP, rules);
             // RocketMQ 4 shows lists and statistics to every account.
             Set<Action> looking = Set.of(Action.GET, Action.LIST);
-            add(rules, PolicyType.DEFAULT, Resource.all(ResourceType.CLUSTER), looking, Decision.ALLOW);
+            add(
+                    rules,
+                    PolicyType.DEFAULT,
+                    Resource.all(ResourceType.CLUSTER),
+                    looking,
+                    Decision.ALLOW);
         }
         return new User(
-                name, List.of(secret), isAdmin ? UserType.SUPER : UserType.NORMAL, true, rules, whiteAddresses);
+                name,
+                List.of(secret),
+                isAdmin ? UserType.SUPER : UserType.NORMAL,
+                true,
+                rules,
+                whiteAddresses);
     }
 
     private static void add(
-            List<Rule> rules, PolicyType policy, Resource resource, Set<Action> actions, Decision decision) {
+            List<Rule> rules,
+            PolicyType policy,
+            Resource resource,
+            Set<Action> actions,
+            Decision decision) {
         if (!actions.isEmpty()) {
             rules.add(new Rule(policy, resource, actions, AddressSet.NONE, decision));
         }

@@ -45,14 +45,20 @@ final class AccountAdmin {
         reply.rights().note("username", name);
         reply.rights().note("admin", Boolean.toString(wanted.admin()));
         if (directory.view().table().deleted().contains(name)) {
-            throw refused("user '" + name + "' was deleted with 'mqadmin deleteUser': only 'createUser' brings it back");
+            throw refused(
+                    "user '"
+                            + name
+                            + "' was deleted with 'mqadmin deleteUser': only 'createUser' brings it back");
         }
         requireOnlyInFiles(name);
         change(
                 reply,
                 all -> {
                     AclFile file =
-                            all.stream().filter(it -> it.account(name).isPresent()).findFirst().orElse(mainOf(all));
+                            all.stream()
+                                    .filter(it -> it.account(name).isPresent())
+                                    .findFirst()
+                                    .orElse(mainOf(all));
                     return List.of(file.with(updated(file.account(name), wanted)));
                 });
     }
@@ -85,16 +91,20 @@ final class AccountAdmin {
     }
 
     void delete(RemotingCommand request, Reply reply) {
-        String name = User.requireValidName(DeleteAccountRequestHeader.read(request.fields()).accessKey());
+        String name =
+                User.requireValidName(
+                        DeleteAccountRequestHeader.read(request.fields()).accessKey());
         reply.rights().note("username", name);
         requireOnlyInFiles(name);
         change(
                 reply,
                 all -> {
-                    List<AclFile> having = all.stream().filter(it -> it.account(name).isPresent()).toList();
+                    List<AclFile> having =
+                            all.stream().filter(it -> it.account(name).isPresent()).toList();
                     if (having.isEmpty()) {
                         throw new RequestRefused(
-                                ResponseCode.USER_NOT_EXIST, "no ACL file has the account '" + name + "'");
+                                ResponseCode.USER_NOT_EXIST,
+                                "no ACL file has the account '" + name + "'");
                     }
                     return having.stream().map(file -> file.without(name)).toList();
                 });
@@ -104,7 +114,9 @@ final class AccountAdmin {
         var wanted = UpdateWhiteAddressesRequestHeader.read(request.fields());
         AddressSet addresses = AddressSet.parse(wanted.globalWhiteAddrs());
         reply.rights().note("addresses", addresses.toString());
-        change(reply, all -> List.of(named(all, wanted.aclFileFullPath()).withWhiteAddresses(addresses)));
+        change(
+                reply,
+                all -> List.of(named(all, wanted.aclFileFullPath()).withWhiteAddresses(addresses)));
     }
 
     /** A request can't make the broker write any other file. */
@@ -115,7 +127,10 @@ final class AccountAdmin {
         return all.stream()
                 .filter(file -> file.path().toString().equals(path))
                 .findFirst()
-                .orElseThrow(() -> refused("that is no ACL file of this broker: 'clusterAclConfigVersion' lists them"));
+                .orElseThrow(
+                        () ->
+                                refused(
+                                        "that is no ACL file of this broker: 'clusterAclConfigVersion' lists them"));
     }
 
     void versions(RemotingCommand request, Reply reply) {
@@ -139,9 +154,13 @@ final class AccountAdmin {
     void accounts(RemotingCommand request, Reply reply) {
         mainPath();
         List<AclFile> all = files.current();
-        List<String> white = all.stream().flatMap(it -> it.whiteAddresses().patterns().stream()).toList();
+        List<String> white =
+                all.stream().flatMap(it -> it.whiteAddresses().patterns().stream()).toList();
         List<JsonBody> accounts =
-                all.stream().flatMap(it -> it.accounts().stream()).map(AccountAdmin::withoutSecret).toList();
+                all.stream()
+                        .flatMap(it -> it.accounts().stream())
+                        .map(AccountAdmin::withoutSecret)
+                        .toList();
         Answers.body(
                 reply,
                 out ->
@@ -167,7 +186,11 @@ final class AccountAdmin {
     private void change(Reply reply, Function<List<AclFile>, List<AclFile>> edit) {
         mainPath();
         try {
-            files.change(all -> edit.apply(all).stream().map(it -> it.nextVersion(clock.millis())).toList());
+            files.change(
+                    all ->
+                            edit.apply(all).stream()
+                                    .map(it -> it.nextVersion(clock.millis()))
+                                    .toList());
         } finally {
             directory.filesChanged();
         }
@@ -177,20 +200,29 @@ final class AccountAdmin {
     /** Otherwise the file would change, and the user's rights would not. */
     private void requireOnlyInFiles(String name) {
         UserDirectory.View view = directory.view();
-        if (view.table().row(name).isPresent() || view.sourceOf(name).equals(UserDirectory.INITIAL_USER)) {
-            throw refused("user '" + name + "' is not kept in an ACL file: use 'mqadmin updateUser' or 'deleteUser'");
+        if (view.table().row(name).isPresent()
+                || view.sourceOf(name).equals(UserDirectory.INITIAL_USER)) {
+            throw refused(
+                    "user '"
+                            + name
+                            + "' is not kept in an ACL file: use 'mqadmin updateUser' or 'deleteUser'");
         }
     }
 
     private AclFile mainOf(List<AclFile> all) {
         Path main = mainPath();
-        return all.stream().filter(it -> it.path().equals(main)).findFirst().orElse(AclFile.empty(main));
+        return all.stream()
+                .filter(it -> it.path().equals(main))
+                .findFirst()
+                .orElse(AclFile.empty(main));
     }
 
     private Path mainPath() {
         return files.mainPath()
                 .orElseThrow(
-                        () -> refused("this broker reads no ACL file: set aclEnable=true, or use 'mqadmin createUser'"));
+                        () ->
+                                refused(
+                                        "this broker reads no ACL file: set aclEnable=true, or use 'mqadmin createUser'"));
     }
 
     private static RequestRefused refused(String problem) {

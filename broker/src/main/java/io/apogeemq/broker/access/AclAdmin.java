@@ -51,7 +51,8 @@ final class AclAdmin {
                 view -> {
                     StoredUser user = changes.existing(view, name);
                     List<Rule> rules = new ArrayList<>(user.rules());
-                    List<Rule> replaced = rules.stream().filter(old -> isReplaced(old, added)).toList();
+                    List<Rule> replaced =
+                            rules.stream().filter(old -> isReplaced(old, added)).toList();
                     rules.removeAll(replaced);
                     rules.addAll(added);
                     if (rules.size() > Math.max(MAX_RULES, user.rules().size())) {
@@ -60,13 +61,18 @@ final class AclAdmin {
                                         + MAX_RULES
                                         + " rules: cover many resources with a prefix like Topic:orders-*");
                     }
-                    return new Change(List.of(UserTable.entry(user.withRules(rules))), warning(replaced, added));
+                    return new Change(
+                            List.of(UserTable.entry(user.withRules(rules))),
+                            warning(replaced, added));
                 });
     }
 
     private static boolean isReplaced(Rule old, List<Rule> added) {
         return added.stream()
-                .anyMatch(rule -> rule.policy() == old.policy() && rule.resource().equals(old.resource()));
+                .anyMatch(
+                        rule ->
+                                rule.policy() == old.policy()
+                                        && rule.resource().equals(old.resource()));
     }
 
     private static String warning(List<Rule> replaced, List<Rule> added) {
@@ -89,18 +95,28 @@ final class AclAdmin {
                     List<Rule> deleted = user.rules().stream().filter(isMeant).toList();
                     deleted.forEach(rule -> reply.rights().note("rules", rule.toString()));
                     return deleted.isEmpty()
-                            ? Change.none("user '" + name + "' had no such rule: 'mqadmin getAcl' shows its rules")
-                            : Change.to(user.withRules(user.rules().stream().filter(isMeant.negate()).toList()));
+                            ? Change.none(
+                                    "user '"
+                                            + name
+                                            + "' had no such rule: 'mqadmin getAcl' shows its rules")
+                            : Change.to(
+                                    user.withRules(
+                                            user.rules().stream()
+                                                    .filter(isMeant.negate())
+                                                    .toList()));
                 });
     }
 
     private static Predicate<Rule> meantBy(AclRequestHeader header) {
         PolicyType policy =
-                header.policyType().isBlank() ? PolicyType.CUSTOM : PolicyType.parse(header.policyType());
+                header.policyType().isBlank()
+                        ? PolicyType.CUSTOM
+                        : PolicyType.parse(header.policyType());
         if (header.resource().isBlank()) {
             return rule -> header.policyType().isBlank() || rule.policy() == policy;
         }
-        List<Resource> resources = Arrays.stream(header.resource().split(",")).map(Resource::parse).toList();
+        List<Resource> resources =
+                Arrays.stream(header.resource().split(",")).map(Resource::parse).toList();
         return rule -> rule.policy() == policy && resources.contains(rule.resource());
     }
 
@@ -120,9 +136,14 @@ final class AclAdmin {
         for (User user : directory.rules().users()) {
             List<Rule> rules =
                     user.rules().stream()
-                            .filter(rule -> rule.resource().toString().contains(filters.resourceFilter()))
+                            .filter(
+                                    rule ->
+                                            rule.resource()
+                                                    .toString()
+                                                    .contains(filters.resourceFilter()))
                             .toList();
-            if (!rules.isEmpty() && AclInfo.subjectOf(user.name()).contains(filters.subjectFilter())) {
+            if (!rules.isEmpty()
+                    && AclInfo.subjectOf(user.name()).contains(filters.subjectFilter())) {
                 acls.add(AclInfo.of(user.name(), rules));
             }
         }
@@ -131,7 +152,8 @@ final class AclAdmin {
 
     private static String nameIn(RemotingCommand request, Reply reply) {
         String name =
-                User.requireValidName(AclInfo.usernameOf(AclRequestHeader.read(request.fields()).subject()));
+                User.requireValidName(
+                        AclInfo.usernameOf(AclRequestHeader.read(request.fields()).subject()));
         reply.rights().note("username", name);
         return name;
     }

@@ -33,7 +33,10 @@ record AclFile(Path path, AddressSet whiteAddresses, List<Account> accounts, Dat
 
     AclFile without(String name) {
         return new AclFile(
-                path, whiteAddresses, accounts.stream().filter(it -> !it.name().equals(name)).toList(), version);
+                path,
+                whiteAddresses,
+                accounts.stream().filter(it -> !it.name().equals(name)).toList(),
+                version);
     }
 
     AclFile withWhiteAddresses(AddressSet addresses) {

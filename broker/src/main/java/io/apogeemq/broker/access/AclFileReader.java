@@ -34,7 +34,8 @@ final class AclFileReader {
                     "defaultGroupPerm",
                     "topicPerms",
                     "groupPerms");
-    private static final List<String> VERSION_KEYS = List.of("counter", "timestamp", "stateVersion");
+    private static final List<String> VERSION_KEYS =
+            List.of("counter", "timestamp", "stateVersion");
 
     private final YamlFile yaml;
 
@@ -52,7 +53,11 @@ final class AclFileReader {
         Map<String, Node> file = yaml.mapping(root, FILE_KEYS);
         if (file.keySet().stream().anyMatch(ACCOUNT_KEYS::contains)) {
             throw yaml.problem(
-                    ACCOUNT_KEYS.stream().filter(file::containsKey).map(file::get).findFirst().orElseThrow(),
+                    ACCOUNT_KEYS.stream()
+                            .filter(file::containsKey)
+                            .map(file::get)
+                            .findFirst()
+                            .orElseThrow(),
                     "this key belongs to an account: indent it");
         }
         Map<String, Account> accounts = new LinkedHashMap<>();
@@ -62,14 +67,18 @@ final class AclFileReader {
                 yaml.warn(node, "this account is ignored: an earlier one has the same accessKey");
             }
             if (accounts.size() > UserChanges.MAX_USERS) {
-                throw yaml.problem(node, "a file has at most " + UserChanges.MAX_USERS + " accounts");
+                throw yaml.problem(
+                        node, "a file has at most " + UserChanges.MAX_USERS + " accounts");
             }
         }
         return new AclFile(
                 path,
                 addresses(file, "globalWhiteRemoteAddresses"),
                 List.copyOf(accounts.values()),
-                elements(file, "dataVersion").stream().findFirst().map(this::version).orElse(DataVersion.NONE));
+                elements(file, "dataVersion").stream()
+                        .findFirst()
+                        .map(this::version)
+                        .orElse(DataVersion.NONE));
     }
 
     private Account account(Node node) {
@@ -82,7 +91,9 @@ final class AclFileReader {
                         valueOr(
                                 in.get("accessKey"),
                                 User::requireValidName,
-                                "an accessKey has 1 to " + User.MAX_NAME_CHARS + " visible characters"),
+                                "an accessKey has 1 to "
+                                        + User.MAX_NAME_CHARS
+                                        + " visible characters"),
                         value(in.get("secretKey"), Secret::of),
                         addresses(in, "whiteRemoteAddress"),
                         in.containsKey("admin") && isTrue(in.get("admin")),
@@ -90,7 +101,9 @@ final class AclFileReader {
                         perms(in, "defaultGroupPerm", "groupPerms"));
         if (account.isAdmin()
                 && !(account.topics().byName().isEmpty() && account.groups().byName().isEmpty())) {
-            yaml.warn(node, "an admin may do everything, so its topicPerms and groupPerms have no effect");
+            yaml.warn(
+                    node,
+                    "an admin may do everything, so its topicPerms and groupPerms have no effect");
         }
         return account;
     }
@@ -113,7 +126,8 @@ final class AclFileReader {
             }
         }
         return new Account.Perms(
-                in.containsKey(defaultKey) ? value(in.get(defaultKey), Perm::parse) : Perm.DENY, byName);
+                in.containsKey(defaultKey) ? value(in.get(defaultKey), Perm::parse) : Perm.DENY,
+                byName);
     }
 
     private AddressSet addresses(Map<String, Node> in, String key) {
@@ -139,7 +153,9 @@ final class AclFileReader {
     }
 
     private long number(Map<String, Node> in, String key) {
-        return in.containsKey(key) ? valueOr(in.get(key), Long::parseLong, key + " is a whole number") : 0;
+        return in.containsKey(key)
+                ? valueOr(in.get(key), Long::parseLong, key + " is a whole number")
+                : 0;
     }
 
     private List<Node> elements(Map<String, Node> in, String key) {

@@ -32,8 +32,14 @@ final class AclFileWriter {
         Node root =
                 mapping(
                         List.of(
-                                texts("globalWhiteRemoteAddresses", file.whiteAddresses().patterns()),
-                                list("accounts", file.accounts().stream().map(AclFileWriter::account).toList()),
+                                texts(
+                                        "globalWhiteRemoteAddresses",
+                                        file.whiteAddresses().patterns()),
+                                list(
+                                        "accounts",
+                                        file.accounts().stream()
+                                                .map(AclFileWriter::account)
+                                                .toList()),
                                 list("dataVersion", List.of(version))));
         Output out = new Output();
         new Dump(DumpSettings.builder().setSplitLines(false).build()).dumpNode(root, out);

@@ -38,7 +38,8 @@ final class AclFiles {
 
     private final Optional<Path> main;
     private final ReentrantLock lock = new ReentrantLock();
-    private Map<Path, String> seen = Map.of(); // guarded by lock; the state of each file at the last poll
+    private Map<Path, String> seen =
+            Map.of(); // guarded by lock; the state of each file at the last poll
     private Map<Path, String> loaded = Map.of(); // guarded by lock
     private volatile List<AclFile> files = List.of(); // written under lock
     private volatile String problem = ""; // the same
@@ -101,7 +102,8 @@ final class AclFiles {
         try {
             reload(true);
             if (!problem.isEmpty()) {
-                throw new MqException(ErrorCategory.CALLER, "nothing was changed, mend this first: " + problem);
+                throw new MqException(
+                        ErrorCategory.CALLER, "nothing was changed, mend this first: " + problem);
             }
             List<AclFile> changed = edit.apply(files);
             try {
@@ -119,15 +121,21 @@ final class AclFiles {
         AclFileReader.read(file.path(), content, warning -> {}); // within the limits
         try {
             if (!Files.exists(file.path())
-                    && file.path().getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                    && file.path()
+                            .getFileSystem()
+                            .supportedFileAttributeViews()
+                            .contains("posix")) {
                 Files.createFile(
                         file.path(),
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rw-------")));
             }
             new OperatorFile(file.path()).replace(content);
         } catch (IOException e) {
             throw new MqException(
-                    ErrorCategory.FAULT, "'" + file.path() + "' can't be written, edit it by hand: " + e, e);
+                    ErrorCategory.FAULT,
+                    "'" + file.path() + "' can't be written, edit it by hand: " + e,
+                    e);
         }
     }
 
@@ -147,7 +155,10 @@ final class AclFiles {
             }
         } catch (IOException | UncheckedIOException e) {
             loaded = Map.of();
-            problem = main.orElseThrow().getParent() + ": the ACL files can't be listed: " + e.getMessage();
+            problem =
+                    main.orElseThrow().getParent()
+                            + ": the ACL files can't be listed: "
+                            + e.getMessage();
         } finally {
             lock.unlock();
         }
@@ -181,11 +192,13 @@ final class AclFiles {
 
     private static AclFile read(Path path, Optional<AclFile> old) {
         try (InputStream in = Files.newInputStream(path)) {
-            Optional<AclFile> file = AclFileReader.read(path, in.readNBytes(YamlFile.MAX_BYTES + 1), log::warn);
+            Optional<AclFile> file =
+                    AclFileReader.read(path, in.readNBytes(YamlFile.MAX_BYTES + 1), log::warn);
             if (file.isEmpty() && old.isPresent() && !old.get().equals(AclFile.empty(path))) {
                 // as a full disk leaves it
                 throw new MqException(
-                        ErrorCategory.CALLER, path + ": the file is empty; to have no accounts, write 'accounts: []'");
+                        ErrorCategory.CALLER,
+                        path + ": the file is empty; to have no accounts, write 'accounts: []'");
             }
             AclFile content = file.orElse(AclFile.empty(path));
             if (!old.equals(Optional.of(content))) {
@@ -203,7 +216,8 @@ final class AclFiles {
         main.filter(Files::isRegularFile).ifPresent(paths::add);
         Path folder = main.orElseThrow().resolveSibling("acl");
         if (Files.isDirectory(folder)) {
-            try (Stream<Path> all = Files.walk(folder, MAX_FOLDER_DEPTH, FileVisitOption.FOLLOW_LINKS)) {
+            try (Stream<Path> all =
+                    Files.walk(folder, MAX_FOLDER_DEPTH, FileVisitOption.FOLLOW_LINKS)) {
                 all.filter(it -> isAclFile(folder.relativize(it)) && Files.isRegularFile(it))
                         .sorted()
                         .forEach(paths::add);
@@ -217,7 +231,13 @@ final class AclFiles {
             var file = Files.readAttributes(path, BasicFileAttributes.class);
             states.put(
                     path,
-                    file.fileKey() + " " + file.lastModifiedTime() + " " + file.size() + " " + Files.isReadable(path));
+                    file.fileKey()
+                            + " "
+                            + file.lastModifiedTime()
+                            + " "
+                            + file.size()
+                            + " "
+                            + Files.isReadable(path));
         }
         return states;
     }

@@ -58,7 +58,8 @@ final class KeyRing {
 
     List<String> seal(String user, List<Secret> secrets) {
         List<String> texts = secrets.stream().map(Secret::reveal).toList();
-        byte[] plain = WireJson.bytes(out -> out.beginObject().strings("secrets", texts).endObject());
+        byte[] plain =
+                WireJson.bytes(out -> out.beginObject().strings("secrets", texts).endObject());
         return current.stream().map(key -> key.seal(user, plain)).toList();
     }
 
@@ -74,7 +75,9 @@ final class KeyRing {
     }
 
     private static List<Secret> secretsIn(byte[] plain) {
-        return WireJson.object(plain).arrayOrEmpty("secrets").toList(it -> Secret.of(it.asString()));
+        return WireJson.object(plain)
+                .arrayOrEmpty("secrets")
+                .toList(it -> Secret.of(it.asString()));
     }
 
     private static final class Key {
@@ -91,7 +94,8 @@ final class KeyRing {
             try {
                 byte[] encrypted = cipher(Cipher.ENCRYPT_MODE, nonce, user).doFinal(plain);
                 ByteBuffer box = ByteBuffer.allocate(1 + NONCE_BYTES + encrypted.length);
-                return Base64.getEncoder().encodeToString(box.put(FORMAT).put(nonce).put(encrypted).array());
+                return Base64.getEncoder()
+                        .encodeToString(box.put(FORMAT).put(nonce).put(encrypted).array());
             } catch (GeneralSecurityException e) {
                 throw new IllegalStateException("this JDK can't encrypt with AES-GCM", e);
             }
@@ -104,7 +108,8 @@ final class KeyRing {
         private Optional<byte[]> open(String user, String text) {
             try {
                 ByteBuffer box = ByteBuffer.wrap(Base64.getDecoder().decode(text));
-                if (box.remaining() < 1 + NONCE_BYTES + TAG_BITS / Byte.SIZE || box.get() != FORMAT) {
+                if (box.remaining() < 1 + NONCE_BYTES + TAG_BITS / Byte.SIZE
+                        || box.get() != FORMAT) {
                     return Optional.empty();
                 }
                 byte[] nonce = new byte[NONCE_BYTES];
@@ -123,9 +128,14 @@ final class KeyRing {
             if (derived.get() == null) {
                 var spec =
                         new PBEKeySpec(
-                                passphrase.reveal().toCharArray(), SALT.getBytes(UTF_8), ITERATIONS, 256);
+                                passphrase.reveal().toCharArray(),
+                                SALT.getBytes(UTF_8),
+                                ITERATIONS,
+                                256);
                 byte[] bits =
-                        SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(spec).getEncoded();
+                        SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
+                                .generateSecret(spec)
+                                .getEncoded();
                 derived.set(new SecretKeySpec(bits, "AES"));
             }
             Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");

@@ -32,7 +32,8 @@ enum Perm {
         String[] parts = text.split("=", -1);
         String name = parts[0].strip();
         if (parts.length != 2 || !name.matches("[!-~&&[^*,]]{1," + Resource.MAX_NAME_CHARS + "}")) {
-            throw invalid("write each entry like orders=PUB|SUB, with the whole name of one topic or group");
+            throw invalid(
+                    "write each entry like orders=PUB|SUB, with the whole name of one topic or group");
         }
         return Map.entry(name, parse(parts[1]));
     }

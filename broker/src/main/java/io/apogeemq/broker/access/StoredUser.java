@@ -16,7 +16,8 @@ import java.util.List;
  *
  * @param sealed its passwords, see {@link KeyRing}
  */
-record StoredUser(String name, List<String> sealed, UserType type, boolean isEnabled, List<Rule> rules)
+record StoredUser(
+        String name, List<String> sealed, UserType type, boolean isEnabled, List<Rule> rules)
         implements JsonBody {
 
     static StoredUser read(JsonObject in) {

@@ -52,7 +52,9 @@ final class UserAdmin {
                     if (view.rules().user(name).isPresent()) {
                         throw new RequestRefused(
                                 ResponseCode.ILLEGAL_OPERATION,
-                                "user '" + name + "' exists already: change it with 'mqadmin updateUser'");
+                                "user '"
+                                        + name
+                                        + "' exists already: change it with 'mqadmin updateUser'");
                     }
                     return Change.to(user);
                 });
@@ -69,7 +71,8 @@ final class UserAdmin {
                             new StoredUser(
                                     name,
                                     hasPassword(wanted)
-                                            ? changes.seal(name, List.of(Secret.of(wanted.password())))
+                                            ? changes.seal(
+                                                    name, List.of(Secret.of(wanted.password())))
                                             : old.sealed(),
                                     typeOr(wanted, old.type()),
                                     isEnabledOr(wanted, old.isEnabled()),
@@ -84,7 +87,8 @@ final class UserAdmin {
                 reply,
                 view -> {
                     StoredUser old = changes.existing(view, name);
-                    List<Secret> secrets = rotated(UserChanges.known(view, name), wanted.password());
+                    List<Secret> secrets =
+                            rotated(UserChanges.known(view, name), wanted.password());
                     return Change.to(old.withSealed(changes.seal(name, secrets)));
                 });
     }
@@ -120,9 +124,14 @@ final class UserAdmin {
                         return Change.none("there was no user '" + name + "'");
                     }
                     // Another member of the group may have any super user as its initial one.
-                    boolean couldReturn = UserChanges.known(view, name).isSuper() || outside.defines(name);
+                    boolean couldReturn =
+                            UserChanges.known(view, name).isSuper() || outside.defines(name);
                     return new Change(
-                            List.of(couldReturn ? UserTable.tombstone(name) : UserTable.removal(name)), "");
+                            List.of(
+                                    couldReturn
+                                            ? UserTable.tombstone(name)
+                                            : UserTable.removal(name)),
+                            "");
                 });
     }
 

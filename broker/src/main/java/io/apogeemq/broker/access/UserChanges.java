@@ -78,7 +78,8 @@ final class UserChanges {
                     return entries;
                 });
         Optional<String> own = Optional.of(warning.get()).filter(it -> !it.isEmpty());
-        Confirmations.answer(confirmations.confirm().thenApply(it -> it.or(() -> own)), reply, new byte[0]);
+        Confirmations.answer(
+                confirmations.confirm().thenApply(it -> it.or(() -> own)), reply, new byte[0]);
     }
 
     /**
@@ -91,7 +92,11 @@ final class UserChanges {
         if (!view.sourceOf(name).isEmpty() && !isAdopted(view.sourceOf(name))) {
             throw new RequestRefused(
                     ResponseCode.ILLEGAL_OPERATION,
-                    "user '" + name + "' is an account of '" + view.sourceOf(name) + "': change it in that file");
+                    "user '"
+                            + name
+                            + "' is an account of '"
+                            + view.sourceOf(name)
+                            + "': change it in that file");
         }
         return stored(view, user);
     }
@@ -103,7 +108,9 @@ final class UserChanges {
                         () ->
                                 new RequestRefused(
                                         ResponseCode.USER_NOT_EXIST,
-                                        "user '" + name + "' does not exist: create it with 'mqadmin createUser'"));
+                                        "user '"
+                                                + name
+                                                + "' does not exist: create it with 'mqadmin createUser'"));
     }
 
     /** A user as the table has it, or would have it. */
@@ -146,11 +153,14 @@ final class UserChanges {
     }
 
     private List<UserTable.Row> rowsToSeal() {
-        return directory.view().table().rows().values().stream().filter(UserTable.Row::needsSealing).toList();
+        return directory.view().table().rows().values().stream()
+                .filter(UserTable.Row::needsSealing)
+                .toList();
     }
 
     private StateEntry sealedAgain(UserTable.Row row) {
-        return UserTable.entry(row.stored().withSealed(seal(row.user().name(), row.user().secrets())));
+        return UserTable.entry(
+                row.stored().withSealed(seal(row.user().name(), row.user().secrets())));
     }
 
     private boolean isAdopted(String source) {

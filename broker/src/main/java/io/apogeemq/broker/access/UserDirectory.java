@@ -25,7 +25,10 @@ final class UserDirectory {
 
     /** @param sources for each user that is not in the table, its file or {@link #INITIAL_USER} */
     record View(
-            UserTable.Content table, List<AclFile> files, AccessRules rules, Map<String, String> sources) {
+            UserTable.Content table,
+            List<AclFile> files,
+            AccessRules rules,
+            Map<String, String> sources) {
 
         /** Empty for a user of the table. */
         String sourceOf(String name) {
@@ -38,7 +41,8 @@ final class UserDirectory {
 
     UserDirectory(UserSources outside) {
         this.outside = outside;
-        this.view = new AtomicReference<>(join(UserTable.Content.empty(), outside.files().current()));
+        this.view =
+                new AtomicReference<>(join(UserTable.Content.empty(), outside.files().current()));
     }
 
     /** Hot: one volatile read. */
@@ -98,7 +102,10 @@ final class UserDirectory {
             for (Account account : file.accounts()) {
                 if (!table.overrules(account.name())
                         && sources.putIfAbsent(account.name(), file.path().toString()) == null) {
-                    users.add(outside.isMigrating() ? account.withoutWhiteAddresses().toUser() : account.toUser());
+                    users.add(
+                            outside.isMigrating()
+                                    ? account.withoutWhiteAddresses().toUser()
+                                    : account.toUser());
                 }
             }
             white.addAll(outside.isMigrating() ? List.of() : file.whiteAddresses().patterns());

@@ -38,15 +38,25 @@ public final class UserSources {
     /** @throws ConfigException if a file is missing, or has an error */
     public UserSources(ConfigValues values) {
         AccessConfig access = AccessConfig.of(values);
-        initialUser = access.initialUser().map(it -> User.superUser(it.accessKey(), Secret.of(it.secretKey())));
+        initialUser =
+                access.initialUser()
+                        .map(it -> User.superUser(it.accessKey(), Secret.of(it.secretKey())));
         List<Secret> derived =
-                Stream.of(access.innerCredentials(), access.secondInnerCredentials(), access.initialUser())
+                Stream.of(
+                                access.innerCredentials(),
+                                access.secondInnerCredentials(),
+                                access.initialUser())
                         .flatMap(Optional::stream)
                         .map(it -> Secret.of(it.secretKey()))
                         .toList();
         keys =
                 values.path(UserKeys.PASSWORD_KEY_FILE)
-                        .map(file -> reading(values, UserKeys.PASSWORD_KEY_FILE, () -> keysIn(file)))
+                        .map(
+                                file ->
+                                        reading(
+                                                values,
+                                                UserKeys.PASSWORD_KEY_FILE,
+                                                () -> keysIn(file)))
                         .map(own -> new KeyRing(own, derived))
                         .orElseGet(() -> new KeyRing(derived, List.of()));
         isMigrating =
@@ -58,7 +68,9 @@ public final class UserSources {
 
     private static List<Secret> keysIn(Path file) {
         List<Secret> keys = SecretFile.read(file);
-        if (keys.isEmpty() || keys.size() > MAX_KEYS || keys.stream().anyMatch(it -> it.reveal().length() < MIN_KEY_CHARS)) {
+        if (keys.isEmpty()
+                || keys.size() > MAX_KEYS
+                || keys.stream().anyMatch(it -> it.reveal().length() < MIN_KEY_CHARS)) {
             throw new MqException(
                     ErrorCategory.CALLER,
                     "'%s' needs 1 to %d lines of at least %d characters; 'openssl rand -base64 32' makes one"
@@ -77,7 +89,10 @@ public final class UserSources {
     /** In this installation, or in the one of RocketMQ that it replaces. */
     private static Path usualAclFile() {
         List<Path> places =
-                Stream.of(System.getProperty("apogeemq.home"), System.getProperty("rocketmq.home.dir"), System.getenv("ROCKETMQ_HOME"))
+                Stream.of(
+                                System.getProperty("apogeemq.home"),
+                                System.getProperty("rocketmq.home.dir"),
+                                System.getenv("ROCKETMQ_HOME"))
                         .filter(Objects::nonNull)
                         .map(home -> Path.of(home, "conf", "plain_acl.yml"))
                         .toList();

@@ -70,7 +70,9 @@ final class UserTable implements StateTable {
 
     static StateEntry tombstone(String name) {
         return new StateEntry(
-                NAME, name, WireJson.bytes(out -> out.beginObject().member(DELETED, true).endObject()));
+                NAME,
+                name,
+                WireJson.bytes(out -> out.beginObject().member(DELETED, true).endObject()));
     }
 
     static boolean isDeletion(StateEntry entry) {

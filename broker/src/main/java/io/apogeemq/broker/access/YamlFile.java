@@ -56,7 +56,8 @@ final class YamlFile {
     /** Empty if the file has only comments. */
     Optional<Node> parse(byte[] content) {
         if (content.length > MAX_BYTES) {
-            throw problem(Optional.empty(), "the file is larger than " + (MAX_BYTES >> 20) + " MiB");
+            throw problem(
+                    Optional.empty(), "the file is larger than " + (MAX_BYTES >> 20) + " MiB");
         }
         String text = decode(content);
         LoadSettings settings = LoadSettings.builder().setCodePointLimit(MAX_BYTES).build();
@@ -67,7 +68,9 @@ final class YamlFile {
             throw problem(
                     e.getProblemMark(),
                     "this is not valid YAML"
-                            + e.getContextMark().map(it -> " (begun in line " + (it.getLine() + 1) + ")").orElse("")
+                            + e.getContextMark()
+                                    .map(it -> " (begun in line " + (it.getLine() + 1) + ")")
+                                    .orElse("")
                             + ": indent with spaces, and quote a value that begins with * or another sign");
         } catch (YamlEngineException e) {
             throw problem(Optional.empty(), "the file has a control character, or is not YAML");
@@ -90,9 +93,12 @@ final class YamlFile {
         int aliases = 0;
         for (Event event : events) {
             if (event instanceof CollectionStartEvent && ++depth > MAX_DEPTH) {
-                throw problem(event.getStartMark(), "this is nested deeper than " + MAX_DEPTH + " levels");
+                throw problem(
+                        event.getStartMark(),
+                        "this is nested deeper than " + MAX_DEPTH + " levels");
             } else if (event instanceof AliasEvent && ++aliases > MAX_ALIASES) {
-                throw problem(event.getStartMark(), "a file has at most " + MAX_ALIASES + " aliases");
+                throw problem(
+                        event.getStartMark(), "a file has at most " + MAX_ALIASES + " aliases");
             } else if (event instanceof CollectionEndEvent) {
                 depth--;
             }
@@ -108,7 +114,11 @@ final class YamlFile {
 
     private Map<String, Node> members(Node node, List<String> keys, int mergeDepth) {
         if (!(node instanceof MappingNode mapping) || mergeDepth > MAX_MERGE_DEPTH) {
-            throw problem(node, "expected keys like '" + keys.get(0) + ": ' here, with a space after the colon");
+            throw problem(
+                    node,
+                    "expected keys like '"
+                            + keys.get(0)
+                            + ": ' here, with a space after the colon");
         }
         Map<String, Node> members = new HashMap<>();
         for (NodeTuple member : mapping.getValue()) {
@@ -119,7 +129,9 @@ final class YamlFile {
             if (!keys.contains(key) && !key.equals("<<")) {
                 Optional<String> meant = NearestName.to(key, keys);
                 if (meant.isPresent()) { // ignoring it could drop a DENY
-                    throw problem(member.getKeyNode(), "unknown key: did you mean '" + meant.get() + "'?");
+                    throw problem(
+                            member.getKeyNode(),
+                            "unknown key: did you mean '" + meant.get() + "'?");
                 }
                 warn(member.getKeyNode(), "an unknown key is ignored");
             }
@@ -134,15 +146,19 @@ final class YamlFile {
 
     /** The elements that have a value. Anything else than a list counts as its only element. */
     List<Node> list(Node node) {
-        List<Node> all = node instanceof SequenceNode sequence ? sequence.getValue() : List.of(node);
+        List<Node> all =
+                node instanceof SequenceNode sequence ? sequence.getValue() : List.of(node);
         return all.stream().filter(it -> !isNull(it)).toList();
     }
 
     String text(Node node) {
         if (!(node instanceof ScalarNode scalar)) {
-            throw problem(node, "expected one value here: quote it if it has a colon, or begins with [ or {");
+            throw problem(
+                    node,
+                    "expected one value here: quote it if it has a colon, or begins with [ or {");
         }
-        if (!scalar.getTag().getValue().startsWith(Tag.PREFIX) && !scalar.getTag().equals(Tag.ENV_TAG)) {
+        if (!scalar.getTag().getValue().startsWith(Tag.PREFIX)
+                && !scalar.getTag().equals(Tag.ENV_TAG)) {
             throw problem(node, "quote a value that begins with !");
         }
         return scalar.getValue();

@@ -68,7 +68,10 @@ class AclFileReaderTest {
     @Test
     void anAccountMayDoWhatRocketMq4Allows() {
         AclFile file = read(SAMPLE);
-        var rules = AccessRules.of(file.accounts().stream().map(Account::toUser).toList(), file.whiteAddresses());
+        var rules =
+                AccessRules.of(
+                        file.accounts().stream().map(Account::toUser).toList(),
+                        file.whiteAddresses());
 
         assertEquals(List.of(SUB, GET), allowed(rules, "billing", "Topic:other"));
         assertEquals(List.of(), allowed(rules, "billing", "Topic:secrets"));
@@ -77,7 +80,9 @@ class AclFileReaderTest {
         assertEquals(List.of(SUB, GET), allowed(rules, "billing", "Group:billing"));
         assertEquals(List.of(), allowed(rules, "billing", "Group:other"));
         assertEquals(List.of(GET), allowed(rules, "billing", "Cluster:c"));
-        assertEquals(List.of(PUB, SUB, GET, CREATE, UPDATE), allowed(rules, "operator", "Topic:secrets"));
+        assertEquals(
+                List.of(PUB, SUB, GET, CREATE, UPDATE),
+                allowed(rules, "operator", "Topic:secrets"));
         assertEquals(Secret.of("0770077007"), file.accounts().get(0).secret());
         assertEquals(AddressSet.parse("10.10.103.*,192.168.0.{1,2}"), file.whiteAddresses());
         assertEquals(new DataVersion(0, 1700000000000L, 3), file.version());
@@ -87,7 +92,8 @@ class AclFileReaderTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void readsWhatWindowsSaves(String encoding) {
-        byte[] content = ("\ufeff" + SAMPLE.replace("\n", "\r\n")).getBytes(Charset.forName(encoding));
+        byte[] content =
+                ("\ufeff" + SAMPLE.replace("\n", "\r\n")).getBytes(Charset.forName(encoding));
 
         assertEquals(read(SAMPLE), AclFileReader.read(PATH, content, warnings::add).orElseThrow());
     }
@@ -114,7 +120,8 @@ class AclFileReaderTest {
     void anErrorNamesItsLineAndQuotesNothing(String good, String bad, int line, String advice) {
         String problem = problemOf(SAMPLE.replace(good, bad));
 
-        assertTrue(problem.startsWith("acl.yml:" + line + ": ") && problem.contains(advice), problem);
+        assertTrue(
+                problem.startsWith("acl.yml:" + line + ": ") && problem.contains(advice), problem);
         assertFalse(problem.contains("hush"), problem);
     }
 
@@ -129,8 +136,12 @@ class AclFileReaderTest {
                           - {accessKey: one, secretKey: second}
                         """);
 
-        assertEquals("[Perms[byDefault=PUB, byName={a=DENY}]]", file.accounts().stream().map(Account::topics).toList().toString());
-        assertEquals(List.of("acl.yml:1", "acl.yml:4"), warnings.stream().map(it -> it.substring(0, 9)).toList());
+        assertEquals(
+                "[Perms[byDefault=PUB, byName={a=DENY}]]",
+                file.accounts().stream().map(Account::topics).toList().toString());
+        assertEquals(
+                List.of("acl.yml:1", "acl.yml:4"),
+                warnings.stream().map(it -> it.substring(0, 9)).toList());
     }
 
     @Test
@@ -148,7 +159,15 @@ class AclFileReaderTest {
             return;
         }
         AclFile file =
-                read(SAMPLE).with(new Account("null", Secret.of(secret), AddressSet.ALL, false, old.topics(), old.groups()));
+                read(SAMPLE)
+                        .with(
+                                new Account(
+                                        "null",
+                                        Secret.of(secret),
+                                        AddressSet.ALL,
+                                        false,
+                                        old.topics(),
+                                        old.groups()));
 
         assertEquals(file, read(new String(AclFileWriter.write(file), UTF_8)));
     }
@@ -156,10 +175,17 @@ class AclFileReaderTest {
     @Property(tries = 1000)
     void aDamagedFileIsReadOrRefused(
             @ForAll int at,
-            @ForAll @StringLength(max = 3)
-                    @Chars({'\n', ' ', '\t', ':', '-', '*', '&', '!', '"', '\\', 'U', '[', '{', '|', '%', '?', '\0'})
+            @ForAll
+                    @StringLength(max = 3)
+                    @Chars({
+                        '\n', ' ', '\t', ':', '-', '*', '&', '!', '"', '\\', 'U', '[', '{', '|',
+                        '%', '?', '\0'
+                    })
                     String inserted) {
-        String text = new StringBuilder(SAMPLE).insert(Math.floorMod(at, SAMPLE.length()), inserted).toString();
+        String text =
+                new StringBuilder(SAMPLE)
+                        .insert(Math.floorMod(at, SAMPLE.length()), inserted)
+                        .toString();
         String said;
         try {
             said = read(text) + " " + warnings;
@@ -174,7 +200,15 @@ class AclFileReaderTest {
         Resource resource = Resource.parse(text);
         IpAddress from = IpAddress.parse("10.0.0.1");
         return Stream.of(PUB, SUB, GET, CREATE, UPDATE)
-                .filter(it -> rules.decide(user, it, resource.type().orElseThrow(), resource.name(), from).isAllowed())
+                .filter(
+                        it ->
+                                rules.decide(
+                                                user,
+                                                it,
+                                                resource.type().orElseThrow(),
+                                                resource.name(),
+                                                from)
+                                        .isAllowed())
                 .toList();
     }
 

@@ -73,7 +73,10 @@ class AclFilesTest {
         AclFiles files = AclFiles.load(conf.resolve("plain_acl.yml"));
         assertEquals(List.of("one"), names(files));
 
-        Files.move(Files.createSymbolicLink(conf.resolve("acl/..next"), Path.of("..2")), data, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(
+                Files.createSymbolicLink(conf.resolve("acl/..next"), Path.of("..2")),
+                data,
+                StandardCopyOption.ATOMIC_MOVE);
         settle(files);
 
         assertEquals(List.of("two"), names(files));
@@ -100,12 +103,16 @@ class AclFilesTest {
     }
 
     private static List<String> names(AclFiles files) {
-        return files.current().stream().flatMap(it -> it.accounts().stream()).map(Account::name).toList();
+        return files.current().stream()
+                .flatMap(it -> it.accounts().stream())
+                .map(Account::name)
+                .toList();
     }
 
     private Path write(String name, String account) throws IOException {
         Path file = conf.resolve(name);
         Files.createDirectories(file.getParent());
-        return Files.writeString(file, "accounts:\n  - accessKey: " + account + "\n    secretKey: 12345678\n");
+        return Files.writeString(
+                file, "accounts:\n  - accessKey: " + account + "\n    secretKey: 12345678\n");
     }
 }

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 class KeyRingTest {
     private static final Secret A = Secret.of("key a");
     private static final Secret B = Secret.of("key b");
-    private static final List<Secret> PASSWORDS = List.of(Secret.of("new \"密码\""), Secret.of("old"));
+    private static final List<Secret> PASSWORDS =
+            List.of(Secret.of("new \"密码\""), Secret.of("old"));
     private static final KeyRing BOTH = new KeyRing(List.of(A, B), List.of());
 
     @Test
@@ -26,10 +27,13 @@ class KeyRingTest {
     @Test
     void aBoxOpensForNoOtherUserAndNotWhenDamaged() {
         String box = BOTH.seal("alice", PASSWORDS).get(0);
-        String flipped = box.substring(0, 20) + (box.charAt(20) == 'A' ? 'B' : 'A') + box.substring(21);
+        String flipped =
+                box.substring(0, 20) + (box.charAt(20) == 'A' ? 'B' : 'A') + box.substring(21);
 
         assertEquals(Optional.empty(), BOTH.open("bob", List.of(box)));
-        assertEquals(Optional.empty(), BOTH.open("alice", List.of(flipped, box.substring(0, 24), "", "?")));
+        assertEquals(
+                Optional.empty(),
+                BOTH.open("alice", List.of(flipped, box.substring(0, 24), "", "?")));
     }
 
     /** Made with another implementation of the documented format: stores must open in every later release. */
@@ -37,6 +41,11 @@ class KeyRingTest {
     void opensTheFirstFormat() {
         assertEquals(
                 List.of(Secret.of("pw")),
-                BOTH.open("alice", List.of("AQABAgMEBQYHCAkKC5OPLMG4/gNvD0XPmmPzFWe2TpDHcQHextefOob9NiXnbBc=")).orElseThrow().secrets());
+                BOTH.open(
+                                "alice",
+                                List.of(
+                                        "AQABAgMEBQYHCAkKC5OPLMG4/gNvD0XPmmPzFWe2TpDHcQHextefOob9NiXnbBc="))
+                        .orElseThrow()
+                        .secrets());
     }
 }

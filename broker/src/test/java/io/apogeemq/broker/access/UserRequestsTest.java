@@ -59,7 +59,8 @@ class UserRequestsTest {
     private static final Credentials ROOT = new Credentials("root", "hush-root");
     private static final Credentials ALICE = new Credentials("alice", "hush-alice");
     private static final String ON = "authorizationEnabled=true";
-    private static final String INITIAL = "initAuthenticationUser={\"username\":\"root\",\"password\":\"hush-root\"}";
+    private static final String INITIAL =
+            "initAuthenticationUser={\"username\":\"root\",\"password\":\"hush-root\"}";
     private static final String ACCOUNTS =
             """
             accounts:
@@ -114,8 +115,14 @@ class UserRequestsTest {
         var rescue = new Credentials("rescue", ROOT.secretKey());
 
         assertEquals(NO_PERMISSION, send(ALICE));
-        assertTrue(UserInfo.fromJson(call(rescue, AUTH_GET_USER, new UserRequestHeader("alice"), "").body()).isLocked());
-        assertTrue(text(call(rescue, GET_BROKER_RUNTIME_INFO, CommandHeader.EMPTY, "")).contains("no key of this broker"));
+        assertTrue(
+                UserInfo.fromJson(
+                                call(rescue, AUTH_GET_USER, new UserRequestHeader("alice"), "")
+                                        .body())
+                        .isLocked());
+        assertTrue(
+                text(call(rescue, GET_BROKER_RUNTIME_INFO, CommandHeader.EMPTY, ""))
+                        .contains("no key of this broker"));
 
         Files.writeString(keyFile, "a key of another group\nthe first key of the group\n");
         start(ON, keyed);
@@ -128,37 +135,59 @@ class UserRequestsTest {
         start(ON, INITIAL);
         createAlice();
         List<Rule> many =
-                IntStream.range(0, AclAdmin.MAX_RULES).mapToObj(i -> Rule.allow(Resource.parse("Topic:t" + i), Action.SUB)).toList();
-        String acl = "{\"policies\":[{\"entries\":[{\"resource\":\"%s\",\"actions\":[%s],\"decision\":\"%s\"}]}]}";
+                IntStream.range(0, AclAdmin.MAX_RULES)
+                        .mapToObj(i -> Rule.allow(Resource.parse("Topic:t" + i), Action.SUB))
+                        .toList();
+        String acl =
+                "{\"policies\":[{\"entries\":[{\"resource\":\"%s\",\"actions\":[%s],\"decision\":\"%s\"}]}]}";
 
         assertEquals(ILLEGAL_OPERATION, change(AUTH_CREATE_USER, "alice", "other", "").code());
         assertEquals(INVALID_PARAMETER, change(AUTH_CREATE_USER, " ", "other", "").code());
         assertEquals(INVALID_PARAMETER, change(AUTH_CREATE_USER, "bob", "******", "").code());
-        assertEquals(INVALID_PARAMETER, change(AUTH_CREATE_USER, "bob", "x".repeat(1025), "").code());
+        assertEquals(
+                INVALID_PARAMETER, change(AUTH_CREATE_USER, "bob", "x".repeat(1025), "").code());
         assertEquals(INVALID_PARAMETER, change(AUTH_UPDATE_USER, "alice", "other", "Boss").code());
         assertEquals(USER_NOT_EXIST, change(AUTH_UPDATE_USER, "bob", "other", "").code());
         assertEquals(USER_NOT_EXIST, putAcl("bob", acl.formatted("*", "\"All\"", "Allow")));
-        assertEquals(INVALID_PARAMETER, putAcl("alice", acl.formatted("orders", "\"Pub\"", "Deny")));
+        assertEquals(
+                INVALID_PARAMETER, putAcl("alice", acl.formatted("orders", "\"Pub\"", "Deny")));
         assertEquals(INVALID_PARAMETER, putAcl("alice", acl.formatted("*", "", "Deny")));
         assertEquals(INVALID_PARAMETER, putAcl("alice", acl.formatted("*", "\"Pub\"", "Maybe")));
         assertEquals(INVALID_PARAMETER, putAcl("alice", "{"));
         assertEquals(INVALID_PARAMETER, putAcl("alice", json(AclInfo.of("alice", many).toJson())));
-        assertEquals(NO_PERMISSION, call(ALICE, AUTH_DELETE_USER, new UserRequestHeader("root"), "").code());
+        assertEquals(
+                NO_PERMISSION,
+                call(ALICE, AUTH_DELETE_USER, new UserRequestHeader("root"), "").code());
 
         assertEquals(SUCCESS, send(ALICE));
-        assertEquals(1, AclInfo.fromJson(call(ROOT, AUTH_GET_ACL, subject("alice"), "").body()).rules().size());
+        assertEquals(
+                1,
+                AclInfo.fromJson(call(ROOT, AUTH_GET_ACL, subject("alice"), "").body())
+                        .rules()
+                        .size());
     }
 
     @Test
     void aFullTableStillTakesRevocations() throws IOException {
         String user = "{\"username\":\"u%d\",\"userType\":\"Normal\",\"enabled\":true}";
-        List<String> users = IntStream.range(0, UserChanges.MAX_USERS).mapToObj(user::formatted).toList();
+        List<String> users =
+                IntStream.range(0, UserChanges.MAX_USERS).mapToObj(user::formatted).toList();
         Files.createDirectories(usersFile().getParent());
         Files.writeString(usersFile(), "{\"users\":" + users + "}");
         start(ON, INITIAL);
 
-        assertTrue(change(AUTH_CREATE_USER, "bob", "other", "").remark().contains("at most 10000 users"));
-        assertEquals(SUCCESS, call(ROOT, AUTH_UPDATE_USER, new UserRequestHeader("u1"), "{\"userStatus\":\"disable\"}").code());
+        assertTrue(
+                change(AUTH_CREATE_USER, "bob", "other", "")
+                        .remark()
+                        .contains("at most 10000 users"));
+        assertEquals(
+                SUCCESS,
+                call(
+                                ROOT,
+                                AUTH_UPDATE_USER,
+                                new UserRequestHeader("u1"),
+                                "{\"userStatus\":\"disable\"}")
+                        .code());
         assertEquals(SUCCESS, change(AUTH_DELETE_USER, "u2", "", "").code());
     }
 
@@ -170,7 +199,10 @@ class UserRequestsTest {
 
         Files.writeString(file, ACCOUNTS.replace("=PUB", "=PUBLISH"));
         await().atMost(PATIENCE)
-                .until(() -> text(call(ROOT, GET_BROKER_RUNTIME_INFO, CommandHeader.EMPTY, "")).contains("plain_acl.yml:3: "));
+                .until(
+                        () ->
+                                text(call(ROOT, GET_BROKER_RUNTIME_INFO, CommandHeader.EMPTY, ""))
+                                        .contains("plain_acl.yml:3: "));
         assertEquals(SUCCESS, send(ALICE));
 
         Files.writeString(file, ACCOUNTS.replace("=PUB", "=DENY"));
@@ -181,8 +213,12 @@ class UserRequestsTest {
     void aBrokenFileOrAShortKeyStopsTheStart() throws IOException {
         Path file = Files.writeString(directory.resolve("plain_acl.yml"), "accounts: [x]");
 
-        var badAcl = assertThrows(ConfigException.class, () -> sourcesOf("aclEnable=true", "plainAclFile=" + file));
-        var badKey = assertThrows(ConfigException.class, () -> sourcesOf("passwordKeyFile=" + file));
+        var badAcl =
+                assertThrows(
+                        ConfigException.class,
+                        () -> sourcesOf("aclEnable=true", "plainAclFile=" + file));
+        var badKey =
+                assertThrows(ConfigException.class, () -> sourcesOf("passwordKeyFile=" + file));
 
         assertTrue(badAcl.getMessage().contains(file + ":1: "), badAcl.getMessage());
         assertTrue(badKey.getMessage().contains("at least 16 characters"), badKey.getMessage());
@@ -205,8 +241,12 @@ class UserRequestsTest {
         String listed = text(call(ROOT, GET_BROKER_CLUSTER_ACL_CONFIG, CommandHeader.EMPTY, ""));
         assertTrue(listed.contains("orders=DENY") && !listed.contains("hush"), listed);
         var elsewhere = new UpdateWhiteAddressesRequestHeader("*", other.toString());
-        assertEquals(ILLEGAL_OPERATION, call(ROOT, UPDATE_GLOBAL_WHITE_ADDRS_CONFIG, elsewhere, "").code());
-        assertEquals(SUCCESS, call(ROOT, DELETE_ACL_CONFIG, new DeleteAccountRequestHeader("alice"), "").code());
+        assertEquals(
+                ILLEGAL_OPERATION,
+                call(ROOT, UPDATE_GLOBAL_WHITE_ADDRS_CONFIG, elsewhere, "").code());
+        assertEquals(
+                SUCCESS,
+                call(ROOT, DELETE_ACL_CONFIG, new DeleteAccountRequestHeader("alice"), "").code());
         assertFalse(Files.readString(file).contains("alice"));
         assertTrue(change(AUTH_CREATE_USER, "bob", "other", "").remark().contains("no key"));
     }
@@ -215,7 +255,10 @@ class UserRequestsTest {
     void aDeletionOverrulesTheFile() throws IOException {
         Path file = Files.writeString(directory.resolve("plain_acl.yml"), ACCOUNTS);
         start("aclEnable=true", "plainAclFile=" + file);
-        assertTrue(change(AUTH_UPDATE_USER, "alice", "", "Super").remark().contains("change it in that file"));
+        assertTrue(
+                change(AUTH_UPDATE_USER, "alice", "", "Super")
+                        .remark()
+                        .contains("change it in that file"));
 
         assertEquals(SUCCESS, change(AUTH_DELETE_USER, "alice", "", "").code());
         broker.restart();
@@ -225,7 +268,10 @@ class UserRequestsTest {
 
     @Test
     void migratedAccountsOutliveTheirFile() throws IOException {
-        Path file = Files.writeString(directory.resolve("plain_acl.yml"), ACCOUNTS + "globalWhiteRemoteAddresses: ['*']");
+        Path file =
+                Files.writeString(
+                        directory.resolve("plain_acl.yml"),
+                        ACCOUNTS + "globalWhiteRemoteAddresses: ['*']");
         start(ON, INITIAL, "migrateAuthFromV1Enabled=true", "plainAclFile=" + file);
         assertEquals(NO_PERMISSION, send(new Credentials("alice", "wrong")));
 
@@ -247,7 +293,9 @@ class UserRequestsTest {
 
     private void createAlice() {
         assertEquals(SUCCESS, change(AUTH_CREATE_USER, "alice", ALICE.secretKey(), "").code());
-        var acl = AclInfo.of("alice", List.of(Rule.allow(Resource.parse("Topic:orders"), Action.PUB)));
+        var acl =
+                AclInfo.of(
+                        "alice", List.of(Rule.allow(Resource.parse("Topic:orders"), Action.PUB)));
         assertEquals(SUCCESS, putAcl("alice", json(acl.toJson())));
     }
 
@@ -262,7 +310,11 @@ class UserRequestsTest {
     }
 
     private Answer change(int code, String name, String password, String type) {
-        return call(ROOT, code, new UserRequestHeader(name), json(UserInfo.of(name, password, type, "").toJson()));
+        return call(
+                ROOT,
+                code,
+                new UserRequestHeader(name),
+                json(UserInfo.of(name, password, type, "").toJson()));
     }
 
     private int putAcl(String name, String body) {
@@ -274,11 +326,14 @@ class UserRequestsTest {
     }
 
     private int send(Credentials as) {
-        return call(as, SEND_MESSAGE_V2, BrokerFixture.sendHeader("orders", 0).asV2(""), "hello").code();
+        return call(as, SEND_MESSAGE_V2, BrokerFixture.sendHeader("orders", 0).asV2(""), "hello")
+                .code();
     }
 
     private Answer call(Credentials as, int code, CommandHeader header, String body) {
-        return broker.call(RequestSignature.sign(RemotingCommand.request(code, header, body.getBytes(UTF_8)), as));
+        return broker.call(
+                RequestSignature.sign(
+                        RemotingCommand.request(code, header, body.getBytes(UTF_8)), as));
     }
 
     private static String text(Answer answer) {

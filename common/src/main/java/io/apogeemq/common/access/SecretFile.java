@@ -36,13 +36,28 @@ public final class SecretFile {
         try {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
             boolean isUtf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe; // its byte order mark
-            String text = (isUtf16 ? UTF_16 : UTF_8).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            String text =
+                    (isUtf16 ? UTF_16 : UTF_8)
+                            .newDecoder()
+                            .decode(ByteBuffer.wrap(bytes))
+                            .toString();
             List<String> lines =
-                    text.replaceFirst("^\\x{feff}", "").lines().map(String::strip).filter(it -> !it.isEmpty()).toList();
+                    text.replaceFirst("^\\x{feff}", "")
+                            .lines()
+                            .map(String::strip)
+                            .filter(it -> !it.isEmpty())
+                            .toList();
             if (bytes.length > MAX_BYTES
-                    || lines.stream().anyMatch(it -> it.length() > Secret.MAX_CHARS || !Words.isVisible(it.replace(" ", "")))) {
+                    || lines.stream()
+                            .anyMatch(
+                                    it ->
+                                            it.length() > Secret.MAX_CHARS
+                                                    || !Words.isVisible(it.replace(" ", "")))) {
                 throw Words.invalid(
-                        name + " must have lines of at most " + Secret.MAX_CHARS + " visible characters");
+                        name
+                                + " must have lines of at most "
+                                + Secret.MAX_CHARS
+                                + " visible characters");
             }
             return lines.stream().map(Secret::of).toList();
         } catch (CharacterCodingException e) {

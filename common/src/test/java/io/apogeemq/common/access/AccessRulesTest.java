@@ -34,10 +34,17 @@ class AccessRulesTest {
     @Test
     void theMostSpecificRuleDecidesAndDefaultsComeLast() {
         List<Rule> byRank = new ArrayList<>();
-        for (String resource : List.of("Topic:orders", "Topic:orders*", "Topic:o*", "Topic:*", "*")) {
+        for (String resource :
+                List.of("Topic:orders", "Topic:orders*", "Topic:o*", "Topic:*", "*")) {
             byRank.add(Rule.allow(Resource.parse(resource), PUB));
         }
-        byRank.add(new Rule(PolicyType.DEFAULT, Resource.parse("Topic:orders"), Set.of(PUB), AddressSet.NONE, Decision.DENY));
+        byRank.add(
+                new Rule(
+                        PolicyType.DEFAULT,
+                        Resource.parse("Topic:orders"),
+                        Set.of(PUB),
+                        AddressSet.NONE,
+                        Decision.DENY));
 
         for (int first = 0; first < byRank.size(); first++) {
             List<Rule> rules = new ArrayList<>(byRank.subList(first, byRank.size()));
@@ -52,7 +59,9 @@ class AccessRulesTest {
         Rule deny = Rule.deny(Resource.parse("Topic:o*"), PUB, SUB);
 
         assertFalse(publishing(List.of(allow, deny)).isAllowed());
-        assertEquals("the rule 'Deny Pub,Sub on Topic:o*' decides", publishing(List.of(deny, allow)).reason());
+        assertEquals(
+                "the rule 'Deny Pub,Sub on Topic:o*' decides",
+                publishing(List.of(deny, allow)).reason());
     }
 
     @Test
@@ -61,25 +70,35 @@ class AccessRulesTest {
                 List.of(
                         Rule.allow(Resource.of(TOPIC, "orders"), SUB),
                         Rule.allow(Resource.of(GROUP, "orders"), PUB),
-                        new Rule(PolicyType.CUSTOM, Resource.ANY, Set.of(PUB), AddressSet.parse("10.1.0.0/16"), Decision.ALLOW));
+                        new Rule(
+                                PolicyType.CUSTOM,
+                                Resource.ANY,
+                                Set.of(PUB),
+                                AddressSet.parse("10.1.0.0/16"),
+                                Decision.ALLOW));
 
         assertEquals(Verdict.NO_RULE, publishing(rules));
     }
 
     @Test
     void aDisabledSuperUserMayDoNothing() {
-        var off = new User("off", List.of(SECRET), UserType.SUPER, false, List.of(), AddressSet.NONE);
-        var rules = AccessRules.of(List.of(off, User.superUser("on", SECRET)), AddressSet.parse("::1"));
+        var off =
+                new User("off", List.of(SECRET), UserType.SUPER, false, List.of(), AddressSet.NONE);
+        var rules =
+                AccessRules.of(List.of(off, User.superUser("on", SECRET)), AddressSet.parse("::1"));
 
         assertEquals(Verdict.DISABLED, rules.decide("off", PUB, TOPIC, "t", HERE));
         assertEquals(Verdict.SUPER_USER, rules.decide("on", PUB, TOPIC, "t", HERE));
         assertEquals(Verdict.UNKNOWN_USER, rules.decide("who", PUB, TOPIC, "t", HERE));
-        assertEquals(Verdict.WHITE_ADDRESS, rules.decide("who", PUB, TOPIC, "t", IpAddress.parse("::1")));
+        assertEquals(
+                Verdict.WHITE_ADDRESS,
+                rules.decide("who", PUB, TOPIC, "t", IpAddress.parse("::1")));
     }
 
     @Property(tries = 500)
     void theIndexFindsTheFirstOfTheMatchingRules(@ForAll("rules") List<Rule> rules) {
-        Optional<Rule> first = userWith(rules).matching(PUB, TOPIC, "orders", HERE).stream().findFirst();
+        Optional<Rule> first =
+                userWith(rules).matching(PUB, TOPIC, "orders", HERE).stream().findFirst();
 
         assertEquals(first, publishing(rules).rule());
     }
@@ -88,7 +107,14 @@ class AccessRulesTest {
     Arbitrary<List<Rule>> rules() {
         return Combinators.combine(
                         Arbitraries.of(PolicyType.class),
-                        Arbitraries.of("*", "Topic:*", "Topic:o*", "Topic:orders*", "Topic:orders", "Topic:x", "Group:orders")
+                        Arbitraries.of(
+                                        "*",
+                                        "Topic:*",
+                                        "Topic:o*",
+                                        "Topic:orders*",
+                                        "Topic:orders",
+                                        "Topic:x",
+                                        "Group:orders")
                                 .map(Resource::parse),
                         Arbitraries.of(PUB, SUB).set().ofMinSize(1),
                         Arbitraries.of("", "10.0.0.0/8", "::1").map(AddressSet::parse),
@@ -100,7 +126,12 @@ class AccessRulesTest {
 
     @Test
     void aDecisionAllocatesNothing() {
-        var user = User.normal("u", SECRET, Rule.deny(Resource.of(TOPIC, "orders"), SUB), Rule.allow(Resource.ANY, PUB));
+        var user =
+                User.normal(
+                        "u",
+                        SECRET,
+                        Rule.deny(Resource.of(TOPIC, "orders"), SUB),
+                        Rule.allow(Resource.ANY, PUB));
         var rules = AccessRules.of(List.of(user), AddressSet.parse("::1"));
         var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         int decisions = 100_000;
@@ -122,7 +153,17 @@ class AccessRulesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "orders", "Topic:", "Queue:a", "Topic:a*b", "Topic:**", "Topic:a,b", "Topic:a\nb"})
+    @ValueSource(
+            strings = {
+                "",
+                "orders",
+                "Topic:",
+                "Queue:a",
+                "Topic:a*b",
+                "Topic:**",
+                "Topic:a,b",
+                "Topic:a\nb"
+            })
     void refusesWhatIsNoResource(String text) {
         MqException problem = assertThrows(MqException.class, () -> Resource.parse(text));
 
@@ -134,6 +175,7 @@ class AccessRulesTest {
     }
 
     private static Verdict publishing(List<Rule> rules) {
-        return AccessRules.of(List.of(userWith(rules)), AddressSet.NONE).decide("u", PUB, TOPIC, "orders", HERE);
+        return AccessRules.of(List.of(userWith(rules)), AddressSet.NONE)
+                .decide("u", PUB, TOPIC, "orders", HERE);
     }
 }

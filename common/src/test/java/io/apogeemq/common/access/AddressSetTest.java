@@ -62,8 +62,10 @@ class AddressSetTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "localhost", "cafe", "10", "10.0.0", "10.0.0.256", "10.*.0.1", "10.0.0.9-1", "10.0.1-2.3",
-                "10.0.0.0/33", "10.0.0.0/", "::/129", "10.0.0.{1,", "10.0.0.{}", "10.0.0.1:80", "1:2", "fe80::1%eth0"
+                "localhost", "cafe", "10", "10.0.0", "10.0.0.256", "10.*.0.1", "10.0.0.9-1",
+                        "10.0.1-2.3",
+                "10.0.0.0/33", "10.0.0.0/", "::/129", "10.0.0.{1,", "10.0.0.{}", "10.0.0.1:80",
+                        "1:2", "fe80::1%eth0"
             })
     void refusesWhatIsNoPattern(String text) {
         MqException problem = assertThrows(MqException.class, () -> AddressSet.parse(text));
@@ -73,7 +75,9 @@ class AddressSetTest {
 
     @Test
     void hasALimit() {
-        var many = IntStream.rangeClosed(0, AddressSet.MAX_RANGES).mapToObj(i -> "10.0." + i / 256 + "." + i % 256);
+        var many =
+                IntStream.rangeClosed(0, AddressSet.MAX_RANGES)
+                        .mapToObj(i -> "10.0." + i / 256 + "." + i % 256);
 
         assertThrows(MqException.class, () -> AddressSet.of(many.toList()));
     }
@@ -86,14 +90,18 @@ class AddressSetTest {
             @ForAll @IntRange(max = 127) int flipped) {
         var base = new IpAddress(high | Long.MIN_VALUE, low);
         BigInteger bit = BigInteger.ONE.shiftLeft(127 - flipped);
-        var other = new IpAddress(base.high() ^ bit.shiftRight(64).longValue(), low ^ bit.longValue());
+        var other =
+                new IpAddress(base.high() ^ bit.shiftRight(64).longValue(), low ^ bit.longValue());
 
         assertEquals(flipped >= prefix, AddressSet.parse(base + "/" + prefix).contains(other));
     }
 
     @Property(tries = 2000)
     void anyTextIsReadOrRefused(
-            @ForAll @StringLength(max = 14) @Chars({'1', '0', 'f', '.', ':', '*', '-', '/', '{', '}', ','}) String text) {
+            @ForAll
+                    @StringLength(max = 14)
+                    @Chars({'1', '0', 'f', '.', ':', '*', '-', '/', '{', '}', ','})
+                    String text) {
         try {
             AddressSet set = AddressSet.parse(text);
             assertEquals(set, AddressSet.parse(set.toString()));

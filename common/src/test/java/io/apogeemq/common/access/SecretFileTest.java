@@ -29,6 +29,7 @@ class SecretFileTest {
     }
 
     private static List<Secret> read(String text, String encoding) {
-        return SecretFile.read(new ByteArrayInputStream(text.getBytes(Charset.forName(encoding))), "it");
+        return SecretFile.read(
+                new ByteArrayInputStream(text.getBytes(Charset.forName(encoding))), "it");
     }
 }

@@ -26,7 +26,8 @@ public final class ChangeAcls {
     private ChangeAcls() {}
 
     public static Command create() {
-        return put("create", "add rules to a user; they replace earlier ones for the same resources");
+        return put(
+                "create", "add rules to a user; they replace earlier ones for the same resources");
     }
 
     public static Command update() {
@@ -40,10 +41,19 @@ public final class ChangeAcls {
                 purpose,
                 forOneSubject()
                         .addOption(OptionTexts.required("r", "resources", RESOURCES))
-                        .addOption(OptionTexts.required("a", "actions", "some of Pub,Sub,Create,Update,Delete,Get,List; or All"))
+                        .addOption(
+                                OptionTexts.required(
+                                        "a",
+                                        "actions",
+                                        "some of Pub,Sub,Create,Update,Delete,Get,List; or All"))
                         .addOption(OptionTexts.required("d", "decision", "Allow or Deny"))
-                        .addOption(OptionTexts.value("i", "sourceIp", "only from these addresses, like 10.0.0.0/8,::1")),
-                List.of("-c DefaultCluster -s User:billing -r Topic:orders,Group:billing -a Sub -d Allow"),
+                        .addOption(
+                                OptionTexts.value(
+                                        "i",
+                                        "sourceIp",
+                                        "only from these addresses, like 10.0.0.0/8,::1")),
+                List.of(
+                        "-c DefaultCluster -s User:billing -r Topic:orders,Group:billing -a Sub -d Allow"),
                 call -> put(call, verb));
     }
 
@@ -52,7 +62,10 @@ public final class ChangeAcls {
                 Subject.USERS,
                 "deleteAcl",
                 "delete rules of a user",
-                forOneSubject().addOption(OptionTexts.value("r", "resources", RESOURCES + " (default: all its rules)")),
+                forOneSubject()
+                        .addOption(
+                                OptionTexts.value(
+                                        "r", "resources", RESOURCES + " (default: all its rules)")),
                 List.of("-c DefaultCluster -s User:billing -r Topic:orders"),
                 ChangeAcls::delete);
     }
@@ -60,25 +73,36 @@ public final class ChangeAcls {
     private static Options forOneSubject() {
         return UserOptions.onBrokers()
                 .addOption(OptionTexts.required("s", "subject", "the user, like User:billing"))
-                .addOption(OptionTexts.value("policyType", "Custom, or Default for where no custom rule matches (default: Custom)"));
+                .addOption(
+                        OptionTexts.value(
+                                "policyType",
+                                "Custom, or Default for where no custom rule matches (default: Custom)"));
     }
 
     private static void put(Invocation call, String verb) {
         String name = UserOptions.required(call, "subject", AclInfo::usernameOf);
         PolicyType policy = policyIn(call).orElse(PolicyType.CUSTOM);
-        Set<Action> actions = UserOptions.required(call, "actions", it -> Action.parseAll(UserOptions.split(it)));
+        Set<Action> actions =
+                UserOptions.required(call, "actions", it -> Action.parseAll(UserOptions.split(it)));
         Decision decision = UserOptions.required(call, "decision", Decision::parse);
-        AddressSet sources = UserOptions.optional(call, "sourceIp", ChangeAcls::addresses).orElse(AddressSet.NONE);
+        AddressSet sources =
+                UserOptions.optional(call, "sourceIp", ChangeAcls::addresses)
+                        .orElse(AddressSet.NONE);
         List<Rule> rules =
                 UserOptions.required(call, "resources", ChangeAcls::resources).stream()
                         .map(resource -> new Rule(policy, resource, actions, sources, decision))
                         .toList();
-        UserOptions.changeEach(call, verb + " acl", name, address -> call.admin().users().putRules(address, name, rules));
+        UserOptions.changeEach(
+                call,
+                verb + " acl",
+                name,
+                address -> call.admin().users().putRules(address, name, rules));
     }
 
     private static void delete(Invocation call) {
         String name = UserOptions.required(call, "subject", AclInfo::usernameOf);
-        Optional<List<Resource>> resources = UserOptions.optional(call, "resources", ChangeAcls::resources);
+        Optional<List<Resource>> resources =
+                UserOptions.optional(call, "resources", ChangeAcls::resources);
         if (resources.isEmpty() && policyIn(call).isPresent()) {
             throw new UsageProblem("--policyType needs --resources");
         }
@@ -92,7 +116,10 @@ public final class ChangeAcls {
                         resources.isEmpty()
                                 ? users.deleteRules(address, name)
                                 : resources.get().stream()
-                                        .map(resource -> users.deleteRules(address, name, policy, resource))
+                                        .map(
+                                                resource ->
+                                                        users.deleteRules(
+                                                                address, name, policy, resource))
                                         .filter(warning -> !warning.isEmpty())
                                         .distinct()
                                         .collect(Collectors.joining("; ")));

@@ -28,7 +28,11 @@ public final class ChangeUsers {
                 "create a user",
                 forOneUser()
                         .addOptionGroup(PasswordOptions.group(true))
-                        .addOption(OptionTexts.value("t", "userType", "Normal, or Super who may do everything (default: Normal)")),
+                        .addOption(
+                                OptionTexts.value(
+                                        "t",
+                                        "userType",
+                                        "Normal, or Super who may do everything (default: Normal)")),
                 List.of("-c DefaultCluster -u billing --passwordFile billing.secret"),
                 ChangeUsers::create);
     }
@@ -42,7 +46,10 @@ public final class ChangeUsers {
                         .addOptionGroup(PasswordOptions.group(false))
                         .addOption(OptionTexts.value("t", "userType", "Normal or Super"))
                         .addOption(OptionTexts.value("s", "userStatus", "enable or disable"))
-                        .addOption(flag("rotate", "keep the present password valid beside the new one"))
+                        .addOption(
+                                flag(
+                                        "rotate",
+                                        "keep the present password valid beside the new one"))
                         .addOption(flag("finishRotation", "end the previous password")),
                 List.of(
                         "-c DefaultCluster -u billing -s disable",
@@ -62,7 +69,9 @@ public final class ChangeUsers {
     }
 
     private static Options forOneUser() {
-        return UserOptions.onBrokers().addOption(OptionTexts.required("u", "username", "name of the user, its access key"));
+        return UserOptions.onBrokers()
+                .addOption(
+                        OptionTexts.required("u", "username", "name of the user, its access key"));
     }
 
     private static Option flag(String name, String meaning) {
@@ -72,20 +81,28 @@ public final class ChangeUsers {
     private static void create(Invocation call) {
         String name = nameIn(call);
         Secret password = PasswordOptions.read(call).orElseThrow();
-        UserType type = UserOptions.optional(call, "userType", UserType::parse).orElse(UserType.NORMAL);
+        UserType type =
+                UserOptions.optional(call, "userType", UserType::parse).orElse(UserType.NORMAL);
         UserOptions.changeEach(
-                call, "create user", name, address -> call.admin().users().create(address, name, password, type));
+                call,
+                "create user",
+                name,
+                address -> call.admin().users().create(address, name, password, type));
     }
 
     private static void update(Invocation call) {
         String name = nameIn(call);
         BiFunction<Users, String, String> change = changeOf(call, name);
-        UserOptions.changeEach(call, "update user", name, address -> change.apply(call.admin().users(), address));
+        UserOptions.changeEach(
+                call, "update user", name, address -> change.apply(call.admin().users(), address));
     }
 
     private static BiFunction<Users, String, String> changeOf(Invocation call, String name) {
         Optional<Secret> password = PasswordOptions.read(call);
-        String type = UserOptions.optional(call, "userType", UserType::parse).map(UserType::toString).orElse("");
+        String type =
+                UserOptions.optional(call, "userType", UserType::parse)
+                        .map(UserType::toString)
+                        .orElse("");
         String status = UserOptions.optional(call, "userStatus", ChangeUsers::status).orElse("");
         boolean changesMore = !type.isEmpty() || !status.isEmpty();
         if (call.arguments().has("finishRotation")) {
@@ -101,7 +118,8 @@ public final class ChangeUsers {
             return (users, address) -> users.rotate(address, name, password.get());
         }
         if (password.isEmpty() && !changesMore) {
-            throw new UsageProblem("nothing to change: give a password, --userType or --userStatus");
+            throw new UsageProblem(
+                    "nothing to change: give a password, --userType or --userStatus");
         }
         UserInfo change = UserInfo.of(name, password.map(Secret::reveal).orElse(""), type, status);
         return (users, address) -> users.update(address, change);
@@ -117,7 +135,8 @@ public final class ChangeUsers {
 
     private static void delete(Invocation call) {
         String name = nameIn(call);
-        UserOptions.changeEach(call, "delete user", name, address -> call.admin().users().delete(address, name));
+        UserOptions.changeEach(
+                call, "delete user", name, address -> call.admin().users().delete(address, name));
     }
 
     private static String nameIn(Invocation call) {

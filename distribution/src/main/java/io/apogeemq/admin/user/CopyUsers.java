@@ -28,7 +28,10 @@ public final class CopyUsers {
                 Subject.USERS,
                 "copyUser",
                 "copy users with their passwords to another broker",
-                betweenBrokers().addOption(OptionTexts.value("u", "usernames", "like billing,shop (default: all)")),
+                betweenBrokers()
+                        .addOption(
+                                OptionTexts.value(
+                                        "u", "usernames", "like billing,shop (default: all)")),
                 List.of(EXAMPLE),
                 CopyUsers::copyUsers);
     }
@@ -38,7 +41,12 @@ public final class CopyUsers {
                 Subject.USERS,
                 "copyAcl",
                 "copy the rules of users to another broker",
-                betweenBrokers().addOption(OptionTexts.value("s", "subjects", "like User:billing,User:shop (default: all)")),
+                betweenBrokers()
+                        .addOption(
+                                OptionTexts.value(
+                                        "s",
+                                        "subjects",
+                                        "like User:billing,User:shop (default: all)")),
                 List.of(EXAMPLE),
                 CopyUsers::copyAcls);
     }
@@ -46,7 +54,8 @@ public final class CopyUsers {
     private static Options betweenBrokers() {
         return new Options()
                 .addOption(OptionTexts.required("f", "fromBroker", "the source, host:port"))
-                .addOption(OptionTexts.required("t", "toBroker", "the target, a master, host:port"));
+                .addOption(
+                        OptionTexts.required("t", "toBroker", "the target, a master, host:port"));
     }
 
     private static void copyUsers(Invocation call) {
@@ -56,7 +65,11 @@ public final class CopyUsers {
         List<String> names =
                 new ArrayList<>(
                         UserOptions.optional(call, "usernames", UserOptions::split)
-                                .orElseGet(() -> users.list(from, "").stream().map(UserInfo::username).toList()));
+                                .orElseGet(
+                                        () ->
+                                                users.list(from, "").stream()
+                                                        .map(UserInfo::username)
+                                                        .toList()));
         // The copy may change the password that this command signs with.
         String own = call.credentials().accessKey();
         if (names.remove(own)) {
@@ -71,7 +84,11 @@ public final class CopyUsers {
         Users users = call.admin().users();
         List<String> subjects =
                 UserOptions.optional(call, "subjects", UserOptions::split)
-                        .orElseGet(() -> users.acls(from, "", "").stream().map(AclInfo::subject).toList());
+                        .orElseGet(
+                                () ->
+                                        users.acls(from, "", "").stream()
+                                                .map(AclInfo::subject)
+                                                .toList());
         copyEach(
                 call,
                 "acl",
@@ -87,7 +104,8 @@ public final class CopyUsers {
     }
 
     /** One failure does not stop the others. */
-    private static void copyEach(Invocation call, String what, List<String> names, UnaryOperator<String> copy) {
+    private static void copyEach(
+            Invocation call, String what, List<String> names, UnaryOperator<String> copy) {
         String from = call.arguments().require("fromBroker");
         String to = call.arguments().require("toBroker");
         List<String> copied = new ArrayList<>();
@@ -96,15 +114,33 @@ public final class CopyUsers {
             try {
                 UserOptions.warn(call, to, copy.apply(name));
                 copied.add(name);
-                call.line("copy " + what + " of " + name + " from " + from + " to " + to + " success.");
+                call.line(
+                        "copy "
+                                + what
+                                + " of "
+                                + name
+                                + " from "
+                                + from
+                                + " to "
+                                + to
+                                + " success.");
             } catch (MqException | CommandFailed e) {
                 failed.put(name, e.getMessage());
             }
         }
-        call.answer(json -> json.beginObject().strings("copied", copied).texts("failed", failed).endObject(), out -> {});
+        call.answer(
+                json ->
+                        json.beginObject()
+                                .strings("copied", copied)
+                                .texts("failed", failed)
+                                .endObject(),
+                out -> {});
         if (!failed.isEmpty()) {
             throw new CommandFailed(
-                    "not copied: " + String.join(", ", failed.keySet()) + "; " + failed.values().iterator().next());
+                    "not copied: "
+                            + String.join(", ", failed.keySet())
+                            + "; "
+                            + failed.values().iterator().next());
         }
     }
 }

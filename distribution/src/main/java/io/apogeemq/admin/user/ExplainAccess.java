@@ -28,9 +28,21 @@ public final class ExplainAccess {
                 "say whether a user may do something, and which rule decides",
                 UserOptions.onBrokers()
                         .addOption(OptionTexts.required("u", "username", "name of the user"))
-                        .addOption(OptionTexts.required("a", "action", "Pub, Sub, Create, Update, Delete, Get or List"))
-                        .addOption(OptionTexts.required("r", "resource", "like Topic:orders, Group:billing or Cluster:DefaultCluster"))
-                        .addOption(OptionTexts.value("i", "sourceIp", "the client's address (default: this machine's)")),
+                        .addOption(
+                                OptionTexts.required(
+                                        "a",
+                                        "action",
+                                        "Pub, Sub, Create, Update, Delete, Get or List"))
+                        .addOption(
+                                OptionTexts.required(
+                                        "r",
+                                        "resource",
+                                        "like Topic:orders, Group:billing or Cluster:DefaultCluster"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "i",
+                                        "sourceIp",
+                                        "the client's address (default: this machine's)")),
                 List.of("-c DefaultCluster -u billing -a Sub -r Topic:orders -i 10.0.0.7"),
                 ExplainAccess::run);
     }
@@ -42,20 +54,33 @@ public final class ExplainAccess {
         if (resource.isPrefix()) {
             throw new UsageProblem("--resource must name one topic, group or cluster, without *");
         }
-        String from = UserOptions.optional(call, "sourceIp", IpAddress::parse).map(IpAddress::toString).orElse("");
+        String from =
+                UserOptions.optional(call, "sourceIp", IpAddress::parse)
+                        .map(IpAddress::toString)
+                        .orElse("");
         Targets targets = Targets.of(call);
         Map<String, AccessExplanation> answers = new LinkedHashMap<>();
-        targets.each(it -> answers.put(it, call.admin().users().explain(it, name, action, resource, from)));
+        targets.each(
+                it ->
+                        answers.put(
+                                it,
+                                call.admin().users().explain(it, name, action, resource, from)));
         call.answer(
-                json -> targets.writeDone(json.beginObject()).objectsByName("explanations", answers).endObject(),
-                out -> answers.forEach((broker, answer) -> print(out, broker, name, action, answer)));
+                json ->
+                        targets.writeDone(json.beginObject())
+                                .objectsByName("explanations", answers)
+                                .endObject(),
+                out ->
+                        answers.forEach(
+                                (broker, answer) -> print(out, broker, name, action, answer)));
         targets.requireAll();
         if (!answers.values().stream().allMatch(AccessExplanation::isAllowed)) {
             call.exitWith(DENIED);
         }
     }
 
-    private static void print(PrintStream out, String broker, String name, Action action, AccessExplanation answer) {
+    private static void print(
+            PrintStream out, String broker, String name, Action action, AccessExplanation answer) {
         out.println(
                 broker
                         + ": "

@@ -16,8 +16,13 @@ final class PasswordOptions {
 
     static OptionGroup group(boolean isRequired) {
         OptionGroup group = new OptionGroup();
-        group.addOption(OptionTexts.value("p", "password", "the password; other users of this machine can see it"));
-        group.addOption(OptionTexts.value("passwordFile", "a file whose only line is the password; -: standard input"));
+        group.addOption(
+                OptionTexts.value(
+                        "p", "password", "the password; other users of this machine can see it"));
+        group.addOption(
+                OptionTexts.value(
+                        "passwordFile",
+                        "a file whose only line is the password; -: standard input"));
         group.setRequired(isRequired);
         return group;
     }
@@ -31,9 +36,12 @@ final class PasswordOptions {
 
     private static Secret fromFile(String name) {
         List<Secret> lines =
-                name.equals("-") ? SecretFile.read(System.in, "standard input") : SecretFile.read(Path.of(name));
+                name.equals("-")
+                        ? SecretFile.read(System.in, "standard input")
+                        : SecretFile.read(Path.of(name));
         if (lines.size() != 1) {
-            throw new UsageProblem("--passwordFile: expected one line with the password, found " + lines.size());
+            throw new UsageProblem(
+                    "--passwordFile: expected one line with the password, found " + lines.size());
         }
         return lines.get(0);
     }

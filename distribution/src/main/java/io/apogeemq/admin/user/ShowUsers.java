@@ -28,7 +28,10 @@ public final class ShowUsers {
                 Subject.USERS,
                 "getUser",
                 "show a user",
-                UserOptions.onBrokers().addOption(OptionTexts.value("u", "username", "name of the user (default: all)")),
+                UserOptions.onBrokers()
+                        .addOption(
+                                OptionTexts.value(
+                                        "u", "username", "name of the user (default: all)")),
                 List.of("-c DefaultCluster -u billing"),
                 ShowUsers::getUser);
     }
@@ -38,7 +41,9 @@ public final class ShowUsers {
                 Subject.USERS,
                 "listUser",
                 "list the users",
-                UserOptions.onBrokers().addOption(OptionTexts.value("f", "filter", "only names that contain this")),
+                UserOptions.onBrokers()
+                        .addOption(
+                                OptionTexts.value("f", "filter", "only names that contain this")),
                 List.of("-c DefaultCluster"),
                 ShowUsers::listUser);
     }
@@ -49,7 +54,11 @@ public final class ShowUsers {
                 "getAcl",
                 "show the rules of a user",
                 UserOptions.onBrokers()
-                        .addOption(OptionTexts.value("s", "subject", "the user, like User:billing (default: all)")),
+                        .addOption(
+                                OptionTexts.value(
+                                        "s",
+                                        "subject",
+                                        "the user, like User:billing (default: all)")),
                 List.of("-c DefaultCluster -s User:billing"),
                 ShowUsers::getAcl);
     }
@@ -60,8 +69,12 @@ public final class ShowUsers {
                 "listAcl",
                 "list the rules of all users",
                 UserOptions.onBrokers()
-                        .addOption(OptionTexts.value("s", "subject", "only subjects that contain this"))
-                        .addOption(OptionTexts.value("r", "resource", "only resources that contain this")),
+                        .addOption(
+                                OptionTexts.value(
+                                        "s", "subject", "only subjects that contain this"))
+                        .addOption(
+                                OptionTexts.value(
+                                        "r", "resource", "only resources that contain this")),
                 List.of("-c DefaultCluster -r Topic:orders"),
                 ShowUsers::listAcl);
     }
@@ -73,14 +86,22 @@ public final class ShowUsers {
         }
         String name = call.arguments().require("username");
         Users users = call.admin().users();
-        if (!show(call, "user", address -> users.find(address, name).stream().toList(), ShowUsers::userTable)) {
+        if (!show(
+                call,
+                "user",
+                address -> users.find(address, name).stream().toList(),
+                ShowUsers::userTable)) {
             throw new CommandFailed("there is no user '" + name + "'");
         }
     }
 
     private static void listUser(Invocation call) {
         String filter = call.arguments().text("filter").orElse("");
-        show(call, "user", address -> call.admin().users().list(address, filter), ShowUsers::userTable);
+        show(
+                call,
+                "user",
+                address -> call.admin().users().list(address, filter),
+                ShowUsers::userTable);
     }
 
     private static void getAcl(Invocation call) {
@@ -103,17 +124,26 @@ public final class ShowUsers {
     private static void listAcl(Invocation call) {
         String subject = call.arguments().text("subject").orElse("");
         String resource = call.arguments().text("resource").orElse("");
-        show(call, "acl", address -> call.admin().users().acls(address, subject, resource), ShowUsers::aclTable);
+        show(
+                call,
+                "acl",
+                address -> call.admin().users().acls(address, subject, resource),
+                ShowUsers::aclTable);
     }
 
     /** Returns whether any broker has something to show. */
     private static <T extends JsonBody> boolean show(
-            Invocation call, String what, Function<String, List<T>> fetch, Function<List<T>, TextTable> table) {
+            Invocation call,
+            String what,
+            Function<String, List<T>> fetch,
+            Function<List<T>, TextTable> table) {
         Targets targets = Targets.of(call);
         Map<String, List<T>> byBroker = new LinkedHashMap<>();
         targets.each(address -> byBroker.put(address, fetch.apply(address)));
         Map<List<T>, List<String>> agreeing = new LinkedHashMap<>();
-        byBroker.forEach((address, rows) -> agreeing.computeIfAbsent(rows, it -> new ArrayList<>()).add(address));
+        byBroker.forEach(
+                (address, rows) ->
+                        agreeing.computeIfAbsent(rows, it -> new ArrayList<>()).add(address));
         call.answer(
                 json -> {
                     targets.writeDone(json.beginObject()).name(what + "s").beginObject();
@@ -125,11 +155,19 @@ public final class ShowUsers {
                                 (rows, addresses) -> {
                                     table.apply(rows).print(out);
                                     if (call.arguments().has("clusterName")) {
-                                        addresses.forEach(it -> out.println("get " + what + " from " + it + " success."));
+                                        addresses.forEach(
+                                                it ->
+                                                        out.println(
+                                                                "get "
+                                                                        + what
+                                                                        + " from "
+                                                                        + it
+                                                                        + " success."));
                                     }
                                 }));
         if (agreeing.size() > 1) {
-            call.warn("the brokers differ; 'mqadmin copyUser' and 'mqadmin copyAcl' copy from one to another");
+            call.warn(
+                    "the brokers differ; 'mqadmin copyUser' and 'mqadmin copyAcl' copy from one to another");
         }
         targets.requireAll();
         return agreeing.keySet().stream().anyMatch(rows -> !rows.isEmpty());
@@ -166,7 +204,13 @@ public final class ShowUsers {
         for (AclInfo acl : acls) {
             for (AclInfo.Policy policy : acl.policies()) {
                 for (AclInfo.Entry entry : policy.entries()) {
-                    table.row(acl.subject(), policy.policyType(), entry.resource(), entry.actions(), entry.sourceIps(), entry.decision());
+                    table.row(
+                            acl.subject(),
+                            policy.policyType(),
+                            entry.resource(),
+                            entry.actions(),
+                            entry.sourceIps(),
+                            entry.decision());
                 }
             }
         }

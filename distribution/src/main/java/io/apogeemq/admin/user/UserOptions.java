@@ -32,7 +32,9 @@ final class UserOptions {
 
     /** An empty value is a mistake: an unset shell variable must not widen a rule or a deletion. */
     static <T> Optional<T> optional(Invocation call, String option, Function<String, T> parser) {
-        return call.arguments().has(option) ? Optional.of(required(call, option, parser)) : Optional.empty();
+        return call.arguments().has(option)
+                ? Optional.of(required(call, option, parser))
+                : Optional.empty();
     }
 
     static List<String> split(String list) {
@@ -44,7 +46,8 @@ final class UserOptions {
      *
      * @param change takes an address, and returns a warning
      */
-    static void changeEach(Invocation call, String what, String user, UnaryOperator<String> change) {
+    static void changeEach(
+            Invocation call, String what, String user, UnaryOperator<String> change) {
         Targets targets = Targets.of(call);
         targets.each(
                 address -> {

@@ -23,7 +23,8 @@ class UsersFailoverTest {
     private static final String[] SETTINGS =
             Patience.with(
                     "authorizationEnabled=true",
-                    "authenticationWhitelist=" + RequestCode.GET_BROKER_HA_STATUS, // for the fixture
+                    "authenticationWhitelist="
+                            + RequestCode.GET_BROKER_HA_STATUS, // for the fixture
                     "authorizationWhitelist=" + RequestCode.GET_BROKER_HA_STATUS,
                     "initAuthenticationUser={\"username\":\"first\",\"password\":\"hush-first\"}",
                     "innerClientAuthenticationCredentials={\"accessKey\":\"inner\",\"secretKey\":\"hush-inner\"}");
@@ -45,15 +46,30 @@ class UsersFailoverTest {
     void revokedUsersStayRevokedAfterAFailoverARestartAndARestore() {
         BrokerServer a = group.startElected("a", SETTINGS);
         group.awaitMaster(a, 0);
-        done("first", a, "createUser -u early -p hush-early -t Super"); // reaches the slave with the tables
+        done(
+                "first",
+                a,
+                "createUser -u early -p hush-early -t Super"); // reaches the slave with the tables
         BrokerServer b = group.startElected("b", SETTINGS);
         group.awaitSuccessor(a);
         await().atMost(Deadline.LONG).until(() -> isKnown("early", b));
-        done("early", a, "createUser -u late -p hush-late -t Super"); // and this one through the log
+        done(
+                "early",
+                a,
+                "createUser -u late -p hush-late -t Super"); // and this one through the log
         done("late", a, "deleteUser -u first");
         done("late", a, "updateUser -u early -s disable");
 
-        group.admin("electMaster", "-a", group.controllerAddress(), "-c", "Cluster", "-bn", "group", "-b", "2");
+        group.admin(
+                "electMaster",
+                "-a",
+                group.controllerAddress(),
+                "-c",
+                "Cluster",
+                "-bn",
+                "group",
+                "-b",
+                "2");
         group.awaitMaster(b, 1);
         assertOnlyLateIsLeft(b);
         assertOnlyLateIsLeft(a);
@@ -61,13 +77,16 @@ class UsersFailoverTest {
 
         done("late", b, "backup -d " + directory.resolve("backups"));
         group.stopAll();
-        String[] restore = {"restore", directory + "/c/data/store", "--from", directory + "/backups/group"};
+        String[] restore = {
+            "restore", directory + "/c/data/store", "--from", directory + "/backups/group"
+        };
         assertEquals(0, MqStore.run(restore, System.out, System.err));
         assertOnlyLateIsLeft(group.start("c", SETTINGS));
     }
 
     private void assertOnlyLateIsLeft(BrokerServer member) {
-        await().atMost(Deadline.LONG).until(() -> isKnown("late", member) && !isKnown("early", member));
+        await().atMost(Deadline.LONG)
+                .until(() -> isKnown("late", member) && !isKnown("early", member));
         CommandLineRun first = run("first", member, "listUser");
         assertTrue(first.err().contains("NO_PERMISSION"), first::toString);
     }
@@ -83,7 +102,13 @@ class UsersFailoverTest {
 
     private CommandLineRun run(String user, BrokerServer member, String line) {
         return CommandLineRun.in(
-                Map.of("NAMESRV_ADDR", group.nameServers(), "ROCKETMQ_ACCESS_KEY", user, "ROCKETMQ_SECRET_KEY", "hush-" + user),
+                Map.of(
+                        "NAMESRV_ADDR",
+                        group.nameServers(),
+                        "ROCKETMQ_ACCESS_KEY",
+                        user,
+                        "ROCKETMQ_SECRET_KEY",
+                        "hush-" + user),
                 (line + " -b " + member.address()).split(" "));
     }
 }
