@@ -16,11 +16,13 @@ import io.apogeemq.broker.metrics.BrokerMetrics;
 import io.apogeemq.broker.replication.MemberStore;
 import io.apogeemq.broker.replication.StoreChanges;
 import io.apogeemq.broker.stats.BrokerStats;
+import io.apogeemq.common.access.AccessRules;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.concurrent.FailingTasks;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.remoting.access.AccessConfig;
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
@@ -35,6 +37,7 @@ import io.apogeemq.store.retention.DiskRoom;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -197,6 +200,7 @@ public final class BrokerServer implements AutoCloseable {
      * broker, after three seconds at most. An elected broker does that when it has its role.
      */
     public void start() {
+        log.info("{}", AccessConfig.of(config.values()).summary());
         store.get().start();
         if (freePorts != null) {
             freePorts.handOver();
@@ -421,6 +425,17 @@ public final class BrokerServer implements AutoCloseable {
     public ConfigValues settings() {
         BrokerTerm now = term;
         return now == null ? config.values() : now.settings();
+    }
+
+    /** The users that the broker knows at this moment. */
+    public AccessRules accessRules() {
+        BrokerTerm now = term;
+        return now == null ? AccessRules.NONE : now.guard().rules();
+    }
+
+    /** What each request needs, by code. Call after the start. */
+    public Map<Integer, Permission> permissions() {
+        return term.guard().permissions();
     }
 
     public BrokerMetrics metrics() {

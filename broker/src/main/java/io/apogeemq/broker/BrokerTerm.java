@@ -47,6 +47,7 @@ import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.broker.transaction.TransactionFeature;
 import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.store.dispatch.ArrivalListener;
@@ -276,6 +277,10 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
 
     void follow(Master current) {
         follower.followOnly(current);
+    }
+
+    Guard guard() {
+        return host.guard();
     }
 
     MetricsFeature metrics() {

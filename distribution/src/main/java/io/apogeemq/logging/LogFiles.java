@@ -16,6 +16,7 @@ import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.util.FileSize;
 import io.apogeemq.common.io.StateDirectory;
+import io.apogeemq.remoting.access.AuditLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -36,12 +37,13 @@ import java.nio.file.Path;
  * </pre>
  *
  * <p>Log files roll at 64 MiB; eight old ones are kept, compressed. Without write access, a server
- * logs to standard error.
+ * logs to standard error. The audit log is a second file, such as {@code broker-audit.log}.
  */
 public final class LogFiles extends ContextAwareBase implements Configurator {
     private static final String PATTERN =
             "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level [%thread] %logger{20} - %msg%n%ex";
     private static final String TOOL_PATTERN = "%-5level %msg%n%nopex";
+    private static final String AUDIT_PATTERN = "%msg%n%nopex";
     private static final String FILE_SIZE = "64MB";
     private static final int OLD_FILES = 8;
 
@@ -59,7 +61,17 @@ public final class LogFiles extends ContextAwareBase implements Configurator {
                         System.getProperty("apogeemq.logLevel"), isTool ? Level.WARN : Level.INFO));
         // It warns several times a second while another controller is down; we do once a minute.
         context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
-        root.addAppender(isTool ? toolMessages(context) : serverLog(context, program));
+        root.addAppender(
+                isTool ? toolMessages(context) : serverLog(context, program, serverFormat()));
+        if (!isTool) {
+            Logger audit = context.getLogger(AuditLog.LOGGER);
+            audit.setLevel(Level.INFO);
+            audit.setAdditive(false);
+            audit.addAppender(
+                    new OpenedOnFirstUse(
+                            context,
+                            () -> serverLog(context, program + "-audit", text(AUDIT_PATTERN))));
+        }
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
@@ -67,8 +79,8 @@ public final class LogFiles extends ContextAwareBase implements Configurator {
         return console(context, "System.err", text(TOOL_PATTERN));
     }
 
-    private static Appender<ILoggingEvent> serverLog(LoggerContext context, String program) {
-        Encoder<ILoggingEvent> encoder = serverFormat();
+    private static Appender<ILoggingEvent> serverLog(
+            LoggerContext context, String program, Encoder<ILoggingEvent> encoder) {
         if (setting("apogeemq.logTo", "APOGEE_LOG_TO").equals("stdout")) {
             return console(context, "System.out", encoder);
         }

@@ -10,6 +10,7 @@ import io.apogeemq.common.config.ConfigResolver;
 import io.apogeemq.common.config.ConfigSetting;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.monitoring.MonitoringPort;
+import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,6 +118,7 @@ public final class BrokerMain implements ServerProgram {
             GrpcStart.start(start.parts(), server, loops, enablesProxy, start.warnings()::add)
                     .ifPresent(lines::add);
         }
+        lines.addAll(ServerProgram.accessLine(values, AccessConfig.of(values).summary()));
         return lines;
     }
 

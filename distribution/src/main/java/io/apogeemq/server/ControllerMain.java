@@ -84,6 +84,7 @@ public final class ControllerMain implements ServerProgram {
         start.parts().endWith(server.ended());
         start.configFile().ifPresent(path -> lines.add("load config properties file OK, " + path));
         lines.add("The Controller Server boot success. serializeType=JSON");
+        lines.addAll(ServerProgram.accessLine(config.values(), config.accessSummary()));
         return lines;
     }
 }

@@ -83,6 +83,7 @@ public final class NamesrvMain implements ServerProgram {
         if (config.hasController()) {
             lines.add("The ControllerManager boot success. serializeType=JSON");
         }
+        lines.addAll(ServerProgram.accessLine(config.values(), config.accessSummary()));
         return lines;
     }
 

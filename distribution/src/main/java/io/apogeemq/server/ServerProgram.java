@@ -3,7 +3,9 @@ package io.apogeemq.server;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.common.config.ConfigResolver;
+import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.io.StateDirectory;
+import io.apogeemq.remoting.access.AccessKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -66,4 +68,12 @@ interface ServerProgram {
      * @return lines for standard output, printed once the shutdown hook is installed
      */
     List<String> run(Start start) throws ParseException;
+
+    /**
+     * The line about access for the terminal. With settings that don't mention access, it is only in
+     * the log, so scripts get the output that they know.
+     */
+    static List<String> accessLine(ConfigValues values, String summary) {
+        return AccessKeys.isAnySet(values) ? List.of(summary) : List.of();
+    }
 }

@@ -6,6 +6,7 @@ import io.apogeemq.broker.config.MetricsKeys;
 import io.apogeemq.common.config.ConfigResolver;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.console.ConsoleConfig;
+import io.apogeemq.remoting.access.AccessConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -104,6 +105,7 @@ public final class StandaloneMain implements ServerProgram {
         if (!line.hasOption("noGrpc")) { // last, since it prepares itself in the background
             server.startGateway(start.warnings()::add).ifPresent(lines::add);
         }
+        lines.addAll(ServerProgram.accessLine(values, AccessConfig.of(values).summary()));
         return lines;
     }
 

@@ -5,16 +5,21 @@ import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.MetricsKeys;
 import io.apogeemq.common.config.ConfigException;
+import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.monitoring.MonitoringPort;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
+import io.apogeemq.remoting.access.AccessConfig;
+import io.apogeemq.remoting.access.AccessKeys;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,22 +82,14 @@ public final class StandaloneServer implements AutoCloseable {
     private static StandaloneServer start(
             Path home,
             int nameServerPort,
-            ConfigValues brokerValues,
+            ConfigValues given,
             Optional<Path> file,
             boolean isMonitored,
             Consumer<String> warn) {
-        BrokerConfig.of(
-                brokerValues, file, home); // reports invalid settings before anything starts
+        BrokerConfig.of(given, file, home); // reports invalid settings before anything starts
+        ConfigValues brokerValues = withInnerCredentials(given);
         NamesrvConfig namesrvConfig =
-                NamesrvConfig.of(
-                        home,
-                        Map.of(
-                                "bindAddress",
-                                brokerValues.text(BrokerConfigKeys.BIND_ADDRESS),
-                                "listenPort",
-                                Integer.toString(nameServerPort),
-                                MetricsKeys.LABEL.name(),
-                                brokerValues.text(MetricsKeys.LABEL)));
+                NamesrvConfig.of(home, nameServerSettings(brokerValues, nameServerPort));
         Parts parts = new Parts();
         boolean done = false;
         try {
@@ -106,6 +103,7 @@ public final class StandaloneServer implements AutoCloseable {
             BrokerConfig brokerConfig =
                     BrokerConfig.of(withNameServer(brokerValues, nameServer.port()), file, home);
             BrokerServer broker = parts.add(new BrokerServer(brokerConfig, loops));
+            nameServer.useRules(broker::accessRules);
             broker.start();
             monitoring.watch(
                     () -> nameServer.health().and(broker.health()),
@@ -129,6 +127,34 @@ public final class StandaloneServer implements AutoCloseable {
                 parts.close();
             }
         }
+    }
+
+    /** The parts of one process need no configured secret to know each other. */
+    private static ConfigValues withInnerCredentials(ConfigValues values) {
+        AccessConfig access = AccessConfig.of(values);
+        if (!access.isEnabled() || access.innerCredentials().isPresent()) {
+            return values;
+        }
+        String random =
+                "{\"accessKey\":\"standalone\",\"secretKey\":\"" + UUID.randomUUID() + "\"}";
+        return BrokerConfigKeys.SCHEMA.update(
+                values, Map.of(AccessKeys.INNER_CREDENTIALS.name(), random));
+    }
+
+    private static Map<String, String> nameServerSettings(ConfigValues broker, int port) {
+        Map<String, String> settings = new HashMap<>();
+        settings.put("bindAddress", broker.text(BrokerConfigKeys.BIND_ADDRESS));
+        settings.put("listenPort", Integer.toString(port));
+        settings.put(MetricsKeys.LABEL.name(), broker.text(MetricsKeys.LABEL));
+        for (ConfigKey key : AccessKeys.shared()) {
+            if (broker.isSet(key)) {
+                settings.put(key.name(), broker.text(key));
+            }
+        }
+        if (broker.bool(AccessKeys.ACL_ENABLE)) {
+            settings.put(AccessKeys.AUTHORIZATION_ENABLED.name(), "true");
+        }
+        return settings;
     }
 
     private static ConfigValues withNameServer(ConfigValues values, int port) {

@@ -102,7 +102,7 @@ class ScriptsIT {
                         "The broker[lonely, 127.0.0.1:"
                                 + port
                                 + "] boot success. serializeType=JSON"),
-                broker.out());
+                broker.out().subList(0, 1));
     }
 
     @Test
@@ -347,9 +347,11 @@ class ScriptsIT {
                                 "controllerDLegerPeers=n0-127.0.0.1:" + port,
                                 "controllerStorePath=" + FOLDER.resolve("controller")));
 
+        String access = controller.awaitLine(line -> line.startsWith("access "), "of access");
         assertEquals(
-                List.of("The Controller Server boot success. serializeType=JSON"),
+                List.of("The Controller Server boot success. serializeType=JSON", access),
                 controller.out());
+        assertTrue(access.contains("changes only from 127.0.0.0/8,"), access);
         assertEquals(List.of(), controller.err());
         controller.terminate();
         assertExit(0, controller);

@@ -102,9 +102,13 @@ class BrokerMainTest {
     }
 
     @Test
-    void theFilesOfANewInstallationSetNothing() {
+    void theFilesOfANewInstallationOnlyLimitWhoMayChangeThings() {
         for (String name : List.of("broker.conf", "namesrv.conf")) {
-            assertEquals(List.of(), ConfigFile.read(Path.of("conf", name)).entries());
+            assertEquals(
+                    List.of("adminAddresses"),
+                    ConfigFile.read(Path.of("conf", name)).entries().stream()
+                            .map(ConfigFile.Entry::key)
+                            .toList());
         }
     }
 

@@ -12,6 +12,7 @@ import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigResolver;
 import io.apogeemq.common.config.ConfigSchema;
 import io.apogeemq.common.config.ConfigSetting;
+import io.apogeemq.common.config.ConfigType;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.io.StateDirectory;
 import io.apogeemq.namesrv.controller.ControllerConfig;
@@ -359,17 +360,21 @@ public final class NamesrvConfig {
                         : values);
     }
 
-    /** Says so if access control is asked for, but stays off. */
-    public Optional<String> accessWarning() {
+    /** One line that says what is open to whom. */
+    public String accessSummary() {
+        if (access.isEnabled() && !access.isLogOnly()) {
+            return "access control is on: anybody may look up routes, only servers and the initial user may change them"
+                    + access.exceptions();
+        }
         boolean isAskedFor =
                 values.bool(AccessKeys.AUTHENTICATION_ENABLED)
                         || values.bool(AccessKeys.AUTHORIZATION_ENABLED);
         return isAskedFor && !access.isEnabled()
-                ? Optional.of(
-                        "access control stays off until "
-                                + AccessKeys.INNER_CREDENTIALS
-                                + " is set")
-                : Optional.empty();
+                ? access.summary()
+                        + "; it stays off until "
+                        + AccessKeys.INNER_CREDENTIALS
+                        + " is set"
+                : access.summary();
     }
 
     /** Whether a controller runs beside the name server. */
@@ -427,6 +432,7 @@ public final class NamesrvConfig {
     /** Whether tools can't change the key. */
     boolean isBlackListed(String key) {
         return NEVER_CHANGEABLE.contains(key)
+                || SCHEMA.key(key).filter(it -> it.type() == ConfigType.PATH).isPresent()
                 || TlsKeys.isOne(key)
                 || List.of(values.text(CONFIG_BLACK_LIST).split(";")).contains(key);
     }

@@ -2,6 +2,7 @@ package io.apogeemq.namesrv;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.common.access.AccessRules;
 import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.error.ErrorCategory;
@@ -25,6 +26,7 @@ import io.apogeemq.namesrv.route.RouteTable;
 import io.apogeemq.namesrv.route.TopicListProcessor;
 import io.apogeemq.remoting.access.AccessRequests;
 import io.apogeemq.remoting.access.Guard;
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.ExporterKeys;
 import io.apogeemq.remoting.server.Health;
@@ -37,6 +39,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +68,7 @@ public final class NamesrvServer implements AutoCloseable {
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
     private final RequestTimes times = new RequestTimes();
     private RemotingServer server; // set by start
+    private Guard guard; // set by start
     private volatile Running running; // null before the start and from the stop on
 
     /** The parts that health and metrics are read from. */
@@ -103,7 +107,7 @@ public final class NamesrvServer implements AutoCloseable {
 
     private void startParts() {
         LiveConfig live = new LiveConfig(config);
-        Guard guard =
+        guard =
                 part(
                         "guard",
                         () ->
@@ -141,7 +145,7 @@ public final class NamesrvServer implements AutoCloseable {
         server =
                 part(
                         "server",
-                        () -> listen(requests, guard, registry, admin, departures),
+                        () -> listen(requests, registry, admin, departures),
                         NamesrvServer::stopServing);
         departures.checkEvery(config.scanInterval());
         Optional<ControllerServer> controller =
@@ -221,6 +225,7 @@ public final class NamesrvServer implements AutoCloseable {
 
     private static void warnAbout(NamesrvConfig config) {
         config.notice().ifPresent(log::warn);
+        log.info("{}", config.accessSummary());
         ExporterKeys.unsupported(config.values())
                 .ifPresent(
                         type ->
@@ -242,7 +247,6 @@ public final class NamesrvServer implements AutoCloseable {
 
     private RemotingServer listen(
             NamesrvRequests requests,
-            Guard guard,
             RegistryThread registry,
             BoundedExecutor admin,
             BrokerDepartures departures) {
@@ -277,6 +281,16 @@ public final class NamesrvServer implements AutoCloseable {
 
     private static long millisSince(long nanos) {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
+    }
+
+    /** Accepts the users of a broker in the same process in place of its own. Call after the start. */
+    public void useRules(Supplier<AccessRules> current) {
+        guard.useRules(current);
+    }
+
+    /** What each request needs, by code. Call after the start. */
+    public Map<Integer, Permission> permissions() {
+        return guard.permissions();
     }
 
     /** The port it listens on. */

@@ -84,7 +84,7 @@ public final class ConsumerGroups {
     void join(ClientIdentity client, ConsumerData data, int fingerprint) {
         ConsumerMember known = find(data.groupName()).memberOrNull(client.connection());
         if (known != null && known.isSame(client, data, fingerprint)) {
-            known.touch(clock.nanoTime());
+            known.touch(client, clock.nanoTime());
             return;
         }
         replace(client, new ConsumerMember(client, data, fingerprint, clock.nanoTime()));
@@ -99,7 +99,7 @@ public final class ConsumerGroups {
         ConsumerGroup group = find(data.groupName());
         ConsumerMember known = group.memberOrNull(client.connection());
         if (known != null) {
-            known.touch(clock.nanoTime());
+            known.touch(client, clock.nanoTime());
             return known.fingerprint() == fingerprint;
         }
         for (ConsumerMember member : group.members()) {
@@ -231,7 +231,7 @@ public final class ConsumerGroups {
         }
     }
 
-    /** Removes members without recent heartbeats and closes their connections. */
+    /** Removes members without recent heartbeats and closes their connections; and those of revoked users. */
     public void expire() {
         long now = clock.nanoTime();
         List<Connection> silent = new ArrayList<>();
@@ -240,6 +240,8 @@ public final class ConsumerGroups {
                 if (member.isExpired(now, timeoutNanos)) {
                     remove(group.name(), member.connection(), "no heartbeat");
                     silent.add(member.connection());
+                } else if (!member.rights().mayJoin(group.name())) {
+                    remove(group.name(), member.connection(), "its user has lost the right");
                 }
             }
         }

@@ -1,6 +1,7 @@
 package io.apogeemq.broker.group;
 
 import io.apogeemq.common.group.MessageModel;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.command.LanguageCode;
 import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
@@ -12,7 +13,7 @@ import java.util.Map;
  * One consumer of a group, from its last full heartbeat. Identified by its connection, since two
  * processes may use the same client id.
  *
- * <p>Threads: immutable except for the time of the last heartbeat, which any thread may update.
+ * <p>Threads: immutable except for time and rights of the last heartbeat, which any thread may update.
  */
 public final class ConsumerMember {
     private final Connection connection;
@@ -23,6 +24,7 @@ public final class ConsumerMember {
     private final int fingerprint; // 0: the client uses heartbeats of version 1
     private final Map<String, SubscriptionData> subscriptions;
     private volatile long lastHeartbeatNanos;
+    private volatile Rights rights; // of the last heartbeat
 
     ConsumerMember(ClientIdentity client, ConsumerData data, int fingerprint, long nowNanos) {
         this.connection = client.connection();
@@ -32,6 +34,7 @@ public final class ConsumerMember {
         this.data = data;
         this.fingerprint = fingerprint;
         this.lastHeartbeatNanos = nowNanos;
+        this.rights = client.rights();
         Map<String, SubscriptionData> byTopic = new HashMap<>();
         for (SubscriptionData subscription : data.subscriptionDataSet()) {
             byTopic.merge(subscription.topic(), subscription, ConsumerMember::newer);
@@ -88,7 +91,12 @@ public final class ConsumerMember {
                 && data.equals(newData);
     }
 
-    void touch(long nowNanos) {
+    Rights rights() {
+        return rights;
+    }
+
+    void touch(ClientIdentity sender, long nowNanos) {
+        rights = sender.rights();
         lastHeartbeatNanos = nowNanos;
     }
 

@@ -97,7 +97,11 @@ public final class HeartbeatProcessor {
         requireBounded(data);
         ClientIdentity client =
                 new ClientIdentity(
-                        reply.connection(), data.clientId(), request.language(), request.version());
+                        reply.connection(),
+                        data.clientId(),
+                        request.language(),
+                        request.version(),
+                        reply.rights());
         for (ProducerData producer : data.producerDataSet()) {
             producers.join(producer.groupName(), client);
         }

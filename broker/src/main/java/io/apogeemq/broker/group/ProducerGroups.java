@@ -34,10 +34,10 @@ public final class ProducerGroups {
     private final ConcurrentMap<Connection, Set<String>> groupsByConnection =
             new ConcurrentHashMap<>();
 
-    /** Client id by connection, and the newest connection by client id. */
+    /** Client id by connection, and the newest heartbeat by client id. */
     private final ConcurrentMap<Connection, String> clientIds = new ConcurrentHashMap<>();
 
-    private final ConcurrentMap<String, Connection> connections = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, ClientIdentity> connections = new ConcurrentHashMap<>();
 
     /**
      * Without groups.
@@ -63,7 +63,9 @@ public final class ProducerGroups {
 
     /** The connection of a client with producers; the newest one if several use the same id. */
     public Optional<Connection> connectionOf(String clientId) {
-        return Optional.ofNullable(connections.get(clientId));
+        return Optional.ofNullable(connections.get(clientId))
+                .filter(client -> !client.rights().isRevoked())
+                .map(ClientIdentity::connection);
     }
 
     /** Handles a heartbeat of one producer. */
@@ -71,7 +73,7 @@ public final class ProducerGroups {
         connect(client);
         ProducerMember known = groups.getOrDefault(group, Map.of()).get(client.connection());
         if (known != null && known.clientId().equals(client.clientId())) {
-            known.touch(clock.nanoTime(), clock.millis());
+            known.touch(client, clock.nanoTime(), clock.millis());
             return;
         }
         groupsByConnection
@@ -100,14 +102,24 @@ public final class ProducerGroups {
     private void connect(ClientIdentity client) {
         String id = client.clientId();
         String before = clientIds.put(client.connection(), id);
-        if (id.equals(before)) {
-            connections.putIfAbsent(id, client.connection()); // a newer one may have closed
-            return;
+        boolean isNew = !id.equals(before);
+        if (isNew && before != null) {
+            forget(before, client.connection());
         }
-        if (before != null) {
-            connections.remove(before, client.connection());
-        }
-        connections.put(id, client.connection());
+        connections.merge(
+                id, client, (known, same) -> replaces(client, known, isNew) ? client : known);
+    }
+
+    /** Replies go to the client with an id, so another user must not take it over. */
+    private static boolean replaces(ClientIdentity client, ClientIdentity known, boolean isNew) {
+        String owner = known.rights().user();
+        boolean isOtherUser = !owner.isEmpty() && !owner.equals(client.rights().user());
+        return known.connection().equals(client.connection()) || (isNew && !isOtherUser);
+    }
+
+    private void forget(String clientId, Connection connection) {
+        connections.computeIfPresent(
+                clientId, (id, known) -> known.connection().equals(connection) ? null : known);
     }
 
     /** Removes a producer from one group; it stays connected. */
@@ -128,7 +140,7 @@ public final class ProducerGroups {
     public void connectionClosed(Connection connection) {
         String clientId = clientIds.remove(connection);
         if (clientId != null) {
-            connections.remove(clientId, connection);
+            forget(clientId, connection);
         }
         Set<String> names = groupsByConnection.remove(connection);
         if (names != null) {
@@ -166,6 +178,8 @@ public final class ProducerGroups {
                         if (member.isExpired(now, timeoutNanos)) {
                             remove(group, member.connection(), "no heartbeat");
                             silent.add(member.connection());
+                        } else if (member.rights().isRevoked()) {
+                            remove(group, member.connection(), "its user is revoked");
                         }
                     }
                 });

@@ -1,21 +1,24 @@
 package io.apogeemq.broker.group;
 
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.command.LanguageCode;
 import io.apogeemq.remoting.transport.Connection;
 
 /**
  * One producer of a group.
  *
- * <p>Threads: immutable except for the time of the last heartbeat, which any thread may update.
+ * <p>Threads: immutable except for time and rights of the last heartbeat, which any thread may update.
  */
 public final class ProducerMember {
     private final ClientIdentity client;
     private volatile long lastHeartbeatNanos;
+    private volatile Rights rights; // of the last heartbeat
     private volatile long lastHeartbeatMillis;
 
     ProducerMember(ClientIdentity client, long nowNanos, long nowMillis) {
         this.client = client;
         this.lastHeartbeatNanos = nowNanos;
+        this.rights = client.rights();
         this.lastHeartbeatMillis = nowMillis;
     }
 
@@ -41,7 +44,13 @@ public final class ProducerMember {
         return lastHeartbeatMillis;
     }
 
-    void touch(long nowNanos, long nowMillis) {
+    /** What its user may do now. */
+    public Rights rights() {
+        return rights;
+    }
+
+    void touch(ClientIdentity sender, long nowNanos, long nowMillis) {
+        rights = sender.rights();
         lastHeartbeatNanos = nowNanos;
         lastHeartbeatMillis = nowMillis;
     }

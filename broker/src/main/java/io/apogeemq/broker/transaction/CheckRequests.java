@@ -6,6 +6,7 @@ import io.apogeemq.broker.group.ProducerGroups;
 import io.apogeemq.broker.group.ProducerMember;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.transaction.CheckTransactionStateRequestHeader;
@@ -30,14 +31,18 @@ final class CheckRequests {
     }
 
     /** Whether a producer of the group is connected and reads fast enough to be asked. */
-    boolean hasProducer(String group) {
-        return !connected(group).isEmpty();
+    boolean hasProducer(HalfRecord half) {
+        return !connected(half).isEmpty();
     }
 
-    private List<Connection> connected(String group) {
+    /** Any user can join a producer group, but only one who may send to the topic sees the message. */
+    private List<Connection> connected(HalfRecord half) {
+        String topic = half.record().addressedTopic();
         List<Connection> connected = new ArrayList<>();
-        for (ProducerMember member : producers.members(group)) {
-            if (member.connection().isOpen() && member.connection().isWritable()) {
+        for (ProducerMember member : producers.members(half.producerGroup())) {
+            if (member.connection().isOpen()
+                    && member.connection().isWritable()
+                    && member.rights().mayUse(topic, Rights.PUB)) {
                 connected.add(member.connection());
             }
         }
@@ -51,7 +56,7 @@ final class CheckRequests {
      * @param number of this question about this transaction, from 1 on
      */
     boolean send(HalfRecord half, int number) {
-        List<Connection> connected = connected(half.producerGroup());
+        List<Connection> connected = connected(half);
         Optional<Copy> target = Copy.toRealTopic(half.record());
         if (connected.isEmpty() || target.isEmpty()) {
             return false;

@@ -138,9 +138,7 @@ final class TransactionChecker implements TimedWork {
         boolean isLongHere =
                 store.now() - half.record().storeTimestamp() >= LONGEST_STAY_MILLIS
                         || halves.end() - queueOffset > HalfMessages.USUAL_SPAN;
-        boolean canAsk =
-                age >= half.immunityMillis(now.timeout())
-                        && requests.hasProducer(half.producerGroup());
+        boolean canAsk = age >= half.immunityMillis(now.timeout()) && requests.hasProducer(half);
         if (!isLongHere && !canAsk) {
             return;
         }

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.group;
 
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.command.LanguageCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.transport.Connection;
@@ -27,7 +28,8 @@ public final class FakeConnection implements Connection {
     }
 
     ClientIdentity client(String clientId) {
-        return new ClientIdentity(this, clientId, LanguageCode.JAVA, RemotingCommand.VERSION);
+        return new ClientIdentity(
+                this, clientId, LanguageCode.JAVA, RemotingCommand.VERSION, Rights.ALL);
     }
 
     /** Request codes sent so far. */

@@ -1,6 +1,7 @@
 package io.apogeemq.broker.group;
 
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.command.LanguageCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.transport.Connection;
@@ -16,7 +17,11 @@ public final class ProducerGroupsFixture {
         groups.join(
                 group,
                 new ClientIdentity(
-                        connection, "client", LanguageCode.JAVA, RemotingCommand.VERSION));
+                        connection,
+                        "client",
+                        LanguageCode.JAVA,
+                        RemotingCommand.VERSION,
+                        Rights.ALL));
         return groups;
     }
 }

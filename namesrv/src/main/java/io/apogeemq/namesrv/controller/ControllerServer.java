@@ -9,6 +9,7 @@ import io.apogeemq.namesrv.controller.raft.Consensus;
 import io.apogeemq.namesrv.controller.raft.RaftNode;
 import io.apogeemq.remoting.access.AccessRequests;
 import io.apogeemq.remoting.access.Guard;
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.Health;
@@ -18,6 +19,7 @@ import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -44,6 +46,7 @@ public final class ControllerServer implements AutoCloseable {
     private final RequestProcessor updateConfig;
     private final Deque<AutoCloseable> started = new ArrayDeque<>(); // guarded by itself
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private Guard guard; // set by start
     private volatile ControllerMonitor monitor; // null unless it runs
 
     /**
@@ -100,7 +103,7 @@ public final class ControllerServer implements AutoCloseable {
     }
 
     private void startParts() {
-        Guard guard =
+        guard =
                 part(
                         new Guard(
                                 config.access(),
@@ -171,6 +174,11 @@ public final class ControllerServer implements AutoCloseable {
     /** What it knows of the other controllers and the brokers; empty unless it runs. */
     public Optional<ControllerStatus> status() {
         return observe(ControllerMonitor::status);
+    }
+
+    /** What each request needs, by code. Call after the start. */
+    public Map<Integer, Permission> permissions() {
+        return guard.permissions();
     }
 
     private <T> Optional<T> observe(Function<ControllerMonitor, T> question) {

@@ -72,21 +72,31 @@ public record AccessConfig(
 
     /** One line that says what is open to whom. */
     public String summary() {
+        return summary(isLogOnly);
+    }
+
+    /** @param onlyLogs the mode now, which may have changed since the start */
+    String summary(boolean onlyLogs) {
         String admins =
                 adminAddresses.isEmpty()
                         ? "anybody may change and delete everything"
                         : "changes only from " + adminAddresses;
         if (!isEnabled) {
-            return "access control is off: anybody may connect and read, " + admins;
+            return "access control is off: anybody may send and read, " + admins;
         }
-        if (isLogOnly) {
-            return "access control only logs: anybody may connect and read, " + admins;
+        if (onlyLogs) {
+            return "access control only logs: anybody may send and read, " + admins;
         }
-        List<String> parts = new ArrayList<>();
-        parts.add(
-                authorizes
+        return "access control is on: "
+                + (authorizes
                         ? "users may do what their rules allow"
-                        : "every user may do all but manage users and servers");
+                        : "every user may do all that needs no super user")
+                + exceptions();
+    }
+
+    /** What is open although access control is on, as clauses that continue a sentence. */
+    public String exceptions() {
+        List<String> parts = new ArrayList<>(List.of(""));
         if (!unsignedCodes.isEmpty()) {
             parts.add("requests " + new TreeSet<>(unsignedCodes) + " need no signature");
         }
@@ -97,9 +107,9 @@ public record AccessConfig(
             parts.add("servers at " + trustedServerAddresses + " need no signature");
         }
         if (aclEnable) {
-            parts.add("nor do the white addresses of plain_acl.yml need any");
+            parts.add("the white addresses of plain_acl.yml need no signature");
         }
-        return "access control is on: " + String.join("; ", parts);
+        return String.join("; ", parts);
     }
 
     /** Reads the values, and collects what is wrong with them. */

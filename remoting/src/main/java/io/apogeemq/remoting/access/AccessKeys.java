@@ -2,6 +2,7 @@ package io.apogeemq.remoting.access;
 
 import io.apogeemq.common.access.AddressSet;
 import io.apogeemq.common.config.ConfigKey;
+import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.error.MqException;
 import java.util.List;
 import java.util.Optional;
@@ -95,6 +96,12 @@ public final class AccessKeys {
             TRUSTED_SERVER_ADDRESSES,
             AUDIT_LOG
         };
+    }
+
+    /** Whether any of these keys is set. */
+    public static boolean isAnySet(ConfigValues values) {
+        return values.settings().stream()
+                .anyMatch(it -> !it.isDefault() && contains(it.key().name()));
     }
 
     /** Whether the key with this name decides who may do what. */

@@ -51,7 +51,7 @@ public final class AccessRequests {
                         config.audits(),
                         guard.rulesProblem(),
                         guard.refusals(),
-                        config.summary()));
+                        config.summary(guard.isLogOnly())));
     }
 
     /** Handles WHO_AM_I. */

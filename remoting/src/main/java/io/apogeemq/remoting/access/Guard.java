@@ -17,7 +17,9 @@ import io.apogeemq.remoting.server.RequestRefused;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -61,8 +63,10 @@ public final class Guard implements AutoCloseable {
     private final Clock clock;
     private final Authenticator authenticator;
     private final AuditLog audit;
+    private final AdminAddresses admins;
     private final int[] unsignedCodes;
     private final int[] unruledCodes;
+    private final Map<Integer, Permission> permissions = new ConcurrentHashMap<>();
     private volatile Supplier<AccessRules> rules;
     private volatile Supplier<String> rulesProblem = () -> "";
 
@@ -85,6 +89,7 @@ public final class Guard implements AutoCloseable {
         this.clock = machine.clock();
         this.authenticator = new Authenticator(config);
         this.audit = new AuditLog(server, config.audits(), machine);
+        this.admins = new AdminAddresses(config.adminAddresses());
         this.unsignedCodes = sorted(config.unsignedCodes());
         this.unruledCodes = sorted(config.unruledCodes());
         List<User> initial =
@@ -113,13 +118,24 @@ public final class Guard implements AutoCloseable {
         return config;
     }
 
+    /** The users at this moment. */
+    public AccessRules rules() {
+        return rules.get();
+    }
+
     /** Requests that were refused, or would have been. */
     public long refusals() {
         return audit.refusals();
     }
 
-    /** Whether requests with this permission have to pass {@link #admit}. Never changes. */
-    public boolean checks(Permission permission) {
+    /** The permissions of the server's requests, by code. */
+    public Map<Integer, Permission> permissions() {
+        return Map.copyOf(permissions);
+    }
+
+    /** Notes the permission of a code, and returns whether its requests have to pass {@link #admit}. */
+    public boolean declare(int code, Permission permission) {
+        permissions.put(code, permission);
         boolean watchesAdmins = config.audits() || !config.adminAddresses().isEmpty();
         return config.isEnabled()
                 ? permission.kind() != Kind.PUBLIC || permission.isConditional()
@@ -228,7 +244,7 @@ public final class Guard implements AutoCloseable {
         if (config.isEnabled() && isKnown) {
             return true;
         }
-        boolean isAdmitted = (!config.isEnabled() || isLogOnly()) && isAdminAddress(from);
+        boolean isAdmitted = (!config.isEnabled() || isLogOnly()) && admins.contains(from);
         if (config.isEnabled() || !isAdmitted) {
             String key =
                     (config.isEnabled()
@@ -240,12 +256,8 @@ public final class Guard implements AutoCloseable {
         return isAdmitted;
     }
 
-    private boolean isAdminAddress(IpAddress address) {
-        return config.adminAddresses().isEmpty() || config.adminAddresses().contains(address);
-    }
-
     private void requireAdminAddress(Sender sender, int code, Permission permission) {
-        if (permission.isRestricted() && !isAdminAddress(sender.address())) {
+        if (permission.isRestricted() && !admins.contains(sender.address())) {
             throw refusal(
                     sender,
                     code,
@@ -272,7 +284,7 @@ public final class Guard implements AutoCloseable {
      */
     void deny(Sender sender, int code, Permission permission, String needs, String shownNeeds) {
         boolean refuses =
-                !isLogOnly() || (permission.isRestricted() && !isAdminAddress(sender.address()));
+                !isLogOnly() || (permission.isRestricted() && !admins.contains(sender.address()));
         audit.refused(refuses, sender.name(), sender.address(), code, "needs " + needs);
         if (refuses) {
             throw new RequestRefused(
@@ -284,10 +296,6 @@ public final class Guard implements AutoCloseable {
     /** Whether such a refusal has not been logged lately. If it has, this one is counted. */
     boolean isNews(Sender sender, int code, int subject) {
         return audit.isNews(sender.name(), sender.address(), code, subject);
-    }
-
-    AccessRules rules() {
-        return rules.get();
     }
 
     String rulesProblem() {

@@ -115,7 +115,11 @@ public final class Permission {
 
     /** Sub on the group in the field {@code consumerGroup}, and on the topic. */
     public static Permission consuming() {
-        return group("consumerGroup", Action.SUB).and(topic(Action.SUB));
+        return using(
+                "Sub on the group, and Sub on the topic",
+                (request, rights) ->
+                        rights.requireConsuming(
+                                name(request, "consumerGroup"), name(request, "topic")));
     }
 
     /**

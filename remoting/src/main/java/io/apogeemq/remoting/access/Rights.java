@@ -4,6 +4,7 @@ import io.apogeemq.common.access.AccessRules;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.ResourceType;
 import io.apogeemq.common.access.User;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Sender.Proof;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -132,9 +133,11 @@ public final class Rights {
         }
     }
 
-    /** Sub on both. */
+    /** Sub on both. Tools read topics in the name of one group, which needs no rule. */
     public void requireConsuming(String group, String topic) {
-        requireGroup(group, SUB);
+        if (!group.equals(GroupName.TOOLS_CONSUMER)) {
+            requireGroup(group, SUB);
+        }
         requireTopic(topic, SUB);
     }
 
@@ -164,6 +167,11 @@ public final class Rights {
     /** Whether the sender may still be handed a message of this topic; logs nothing. */
     public boolean mayUse(String topic, List<Action> anyOf) {
         return allowsTopic(topic, anyOf) || guard.isLogOnly();
+    }
+
+    /** Whether the sender may still be a member of this group; logs nothing. */
+    public boolean mayJoin(String group) {
+        return allows(ResourceType.GROUP, group, SUB) || guard.isLogOnly();
     }
 
     public void requireCluster(List<Action> anyOf) {

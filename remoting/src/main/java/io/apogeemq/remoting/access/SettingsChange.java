@@ -3,11 +3,14 @@ package io.apogeemq.remoting.access;
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigSchema;
 import io.apogeemq.common.config.ConfigSetting;
+import io.apogeemq.common.config.ConfigType;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.server.RequestRefused;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Keeps whoever may change the settings of a server from granting itself more. Threads: stateless. */
 public final class SettingsChange {
@@ -15,7 +18,7 @@ public final class SettingsChange {
 
     /**
      * Notes the changes for the audit log, and refuses those to access control. A super user may
-     * switch the log-only mode.
+     * switch the log-only mode, and change with whom the server talks, and how.
      */
     public static void check(
             Map<String, String> changes, ConfigSchema schema, ConfigValues now, Rights rights) {
@@ -29,6 +32,8 @@ public final class SettingsChange {
                                     .orElse("?"));
                     if (key.isPresent() && AccessKeys.contains(name)) {
                         check(key.get(), value, now, rights);
+                    } else if (key.filter(SettingsChange::isAboutConnections).isPresent()) {
+                        rights.requireSuperUser();
                     }
                 });
     }
@@ -44,5 +49,12 @@ public final class SettingsChange {
                     "tools can't change '" + key + "': edit the config file and restart");
         }
         rights.requireSuperUser();
+    }
+
+    /** A server that is sent to another address would show its signatures there. */
+    private static boolean isAboutConnections(ConfigKey key) {
+        String name = key.name().toLowerCase(Locale.ROOT);
+        return key.type() == ConfigType.ADDRESSES
+                || Stream.of("addr", "brokerip", "host", "tls").anyMatch(name::contains);
     }
 }

@@ -102,7 +102,7 @@ public final class ProcessorTable {
                 Permission permission,
                 Executor executor) {
             Objects.requireNonNull(processor, "processor");
-            if (!guard.checks(permission)) {
+            if (!guard.declare(requestCode, permission)) {
                 table.put(requestCode, new Route(processor, executor, permission, null));
                 return this;
             }

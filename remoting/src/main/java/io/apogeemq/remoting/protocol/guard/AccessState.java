@@ -16,7 +16,7 @@ import java.util.List;
  * @param whiteAddresses from where everything passes without a signature
  * @param rulesProblem why the rules are older than their file; empty if they are not
  * @param refusals requests that were refused, or would have been, in the server's current role
- * @param summary the line of the start
+ * @param summary one line that says what is open to whom
  */
 public record AccessState(
         AccessMode mode,

@@ -1,0 +1,175 @@
+package io.apogeemq.remoting.access;
+
+import static io.apogeemq.remoting.code.RequestCode.DELETE_TOPIC_IN_BROKER;
+import static io.apogeemq.remoting.code.RequestCode.GET_ACCESS_STATE;
+import static io.apogeemq.remoting.code.RequestCode.GET_ROUTEINFO_BY_TOPIC;
+import static io.apogeemq.remoting.code.RequestCode.PULL_MESSAGE;
+import static io.apogeemq.remoting.code.RequestCode.REGISTER_BROKER;
+import static io.apogeemq.remoting.code.RequestCode.SEND_MESSAGE;
+import static io.apogeemq.remoting.code.RequestCode.WHO_AM_I;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.apogeemq.common.access.AccessRules;
+import io.apogeemq.common.access.Action;
+import io.apogeemq.common.access.AddressSet;
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.access.User;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.config.ConfigSchema;
+import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.server.ConnectionLimit;
+import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.server.InFlightLimits;
+import io.apogeemq.remoting.server.ProcessorTable;
+import io.apogeemq.remoting.server.RemotingServer;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.transport.ConnectionOptions;
+import io.apogeemq.remoting.transport.EventLoops;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.LoggerFactory;
+
+/** A server on loopback with one request of each kind, whose clock stands still. */
+final class GuardedServer implements AutoCloseable {
+    static final Instant NOW = Instant.parse("2030-05-06T07:08:09Z");
+    static final ConfigSchema SCHEMA =
+            ConfigSchema.builder().add(AccessKeys.shared()).add(AccessKeys.ACL_ENABLE).build();
+
+    record Answer(int code, String remark, byte[] body) {}
+
+    final Guard guard;
+    final ProcessorTable table;
+    final AtomicInteger handled = new AtomicInteger();
+    volatile Rights lastRights;
+    volatile boolean isLogOnly;
+    volatile long nanos;
+
+    private final EventLoops loops = new EventLoops("test-io", 2, EventLoops.Transport.AUTO);
+    private final Machine machine = Machine.of(loops, new StandingClock());
+    private final Caller client = machine.client();
+    private final Logger auditLogger = (Logger) LoggerFactory.getLogger(AuditLog.LOGGER);
+    private final ListAppender<ILoggingEvent> audit = new ListAppender<>();
+    private final RemotingServer server;
+
+    GuardedServer(String... settings) {
+        audit.start();
+        auditLogger.addAppender(audit);
+        guard = new Guard(AccessConfig.of(values(settings)), () -> isLogOnly, "s1", "C", machine);
+        var access = new AccessRequests(guard, "127.0.0.1");
+        table =
+                ProcessorTable.guardedBy(guard)
+                        .on(GET_ROUTEINFO_BY_TOPIC, this::handle, Permission.ANYBODY)
+                        .on(SEND_MESSAGE, this::handle, Permission.topic(Action.PUB))
+                        .on(PULL_MESSAGE, this::handle, Permission.consuming())
+                        .on(
+                                DELETE_TOPIC_IN_BROKER,
+                                this::handle,
+                                Permission.topic(Action.DELETE),
+                                Runnable::run)
+                        .on(REGISTER_BROKER, this::handle, Permission.SERVER)
+                        .on(GET_ACCESS_STATE, access::state, AccessRequests.STATE)
+                        .on(WHO_AM_I, access::whoAmI, AccessRequests.WHO_AM_I)
+                        .build();
+        var config =
+                new ServerConfig(
+                        "127.0.0.1",
+                        List.of(0),
+                        ConnectionLimit.ofThisProcess(),
+                        InFlightLimits.DEFAULT,
+                        ConnectionOptions.DEFAULT);
+        server = new RemotingServer(config, loops, table, ConnectionListener.NONE);
+        server.start();
+    }
+
+    static ConfigValues values(String... settings) {
+        return SCHEMA.resolver().words(List.of(settings)).resolve();
+    }
+
+    private final class StandingClock implements Clock {
+        @Override
+        public long millis() {
+            return NOW.toEpochMilli();
+        }
+
+        @Override
+        public long nanoTime() {
+            return nanos;
+        }
+    }
+
+    private void handle(RemotingCommand request, Reply reply) {
+        handled.incrementAndGet();
+        lastRights = reply.rights();
+        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+    }
+
+    void know(String whiteAddresses, User... users) {
+        AccessRules rules = AccessRules.of(List.of(users), AddressSet.parse(whiteAddresses));
+        guard.useRules(() -> rules);
+    }
+
+    static CommandHeader on(String topic) {
+        return out -> {
+            out.put("topic", topic);
+            out.put("consumerGroup", "billing");
+        };
+    }
+
+    Answer call(Credentials as, int code, String topic) {
+        return call(as, code, on(topic));
+    }
+
+    Answer call(Credentials as, int code, CommandHeader header) {
+        return callAsync(as, code, header).join();
+    }
+
+    CompletableFuture<Answer> callAsync(Credentials as, int code, CommandHeader header) {
+        return client.signingWith(as)
+                .call(
+                        "127.0.0.1:" + server.port(),
+                        RemotingCommand.request(code, header),
+                        Duration.ofSeconds(60))
+                .thenApply(
+                        response -> {
+                            var answer =
+                                    new Answer(
+                                            response.code(),
+                                            response.remark(),
+                                            response.bodyBytes());
+                            response.release();
+                            return answer;
+                        });
+    }
+
+    /** Ends the audit log, and returns its lines. */
+    List<String> auditLines() {
+        guard.close();
+        return audit.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    }
+
+    List<JsonObject> audited() {
+        return auditLines().stream().map(WireJson::object).toList();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        server.close();
+        guard.close();
+        loops.close();
+        auditLogger.detachAppender(audit);
+    }
+}
