@@ -2,13 +2,18 @@ package io.apogeemq.testkit;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.client.consumer.PullConsumer;
+import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.common.message.Message;
+import io.apogeemq.remoting.tls.ClientTls;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
@@ -50,6 +55,51 @@ class EmbeddedBrokerTest {
         awaitNoThreads();
         assertThrows(IllegalStateException.class, () -> broker.createTopic("late"));
         broker.close();
+    }
+
+    /** Neither the client nor the kit brings BoringSSL, so this is the JDK's TLS. */
+    @Test
+    void servesTlsAndLeavesNoThreadOfItBehind() throws InterruptedException {
+        byte[] body = new byte[100_000];
+        Duration patience = Duration.ofSeconds(30);
+        try (EmbeddedBroker broker = EmbeddedBroker.builder().topics("orders").start();
+                ClientConnections connections =
+                        ClientConnections.builder()
+                                .nameServers(broker.nameServerAddress())
+                                .requestTimeout(patience)
+                                .tls(ClientTls.unverified())
+                                .build();
+                Producer producer =
+                        Producer.builder()
+                                .connections(connections)
+                                .group("shop")
+                                .noCompression()
+                                .sendTimeout(patience)
+                                .build();
+                PullConsumer consumer =
+                        PullConsumer.builder().connections(connections).group("billing").build()) {
+            consumer.assign(consumer.queuesOf("orders"));
+            producer.send(Message.of("orders", body));
+
+            assertArrayEquals(body, consumer.poll(patience).get(0).body());
+            assertTrue(addedThreads().stream().anyMatch(name -> name.startsWith("tls")));
+        }
+
+        awaitNoThreads();
+    }
+
+    @Test
+    void aClientWithoutItsTrustedCertificatesDoesNotStart() {
+        var builder =
+                Producer.builder()
+                        .nameServers("127.0.0.1:1")
+                        .group("shop")
+                        .tls(ClientTls.trusting(Path.of("/no/such.pem")));
+
+        var refused = assertThrows(ClientConfigException.class, builder::build);
+
+        assertTrue(refused.getMessage().contains("'/no/such.pem' does not exist"));
+        awaitNoThreads();
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.apogeemq.client.consumer.PullConsumer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.common.message.CompressionType;
 import io.apogeemq.common.message.Message;
+import io.apogeemq.remoting.tls.ClientTls;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.time.Duration;
 import java.util.Arrays;
@@ -24,6 +25,7 @@ final class ShadedApplication {
                                 .nameServers(broker.nameServerAddress())
                                 .requestTimeout(PATIENCE)
                                 .eventLoops(loops)
+                                .tls(ClientTls.unverified()) // the kit itself stays with plaintext
                                 .build();
                 PullConsumer consumer =
                         PullConsumer.builder().connections(connections).group("billing").build()) {

@@ -68,7 +68,9 @@ final class Renewing<T> {
         try {
             value = builder.build(files);
             problem = null;
-        } catch (GeneralSecurityException | SSLException | IllegalArgumentException e) {
+        } catch (TlsException e) {
+            throw e;
+        } catch (GeneralSecurityException | SSLException | RuntimeException e) {
             throw new TlsException(
                     "TLS can't be set up; check tls.protocols, tls.ciphers and the files "
                             + paths

@@ -190,9 +190,11 @@ public final class TlsSettings {
     }
 
     private static Algorithms algorithms(GivenValues given) {
-        return new Algorithms(
-                given.list(TlsKeys.PROTOCOLS, Algorithms.DEFAULT.protocols()),
-                given.list(TlsKeys.CIPHERS, Algorithms.DEFAULT.ciphers()));
+        List<String> protocols = given.list(TlsKeys.PROTOCOLS, Algorithms.DEFAULT.protocols());
+        if (protocols.isEmpty() || !Algorithms.KNOWN_PROTOCOLS.containsAll(protocols)) {
+            throw given.wrong(TlsKeys.PROTOCOLS, "expected TLSv1.3, TLSv1.2 or both");
+        }
+        return new Algorithms(protocols, given.list(TlsKeys.CIPHERS, Algorithms.DEFAULT.ciphers()));
     }
 
     public TlsMode mode() {

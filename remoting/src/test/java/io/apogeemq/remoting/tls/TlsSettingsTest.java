@@ -120,6 +120,7 @@ class TlsSettingsTest {
                 "config key 'tlsServerMode' (broker.conf:2) is 'enforce'; expected one of"
                         + " [disabled, permissive, enforcing]",
                 wrong.getMessage());
+        assertThrows(ConfigException.class, () -> server(values("tlsProtocols=TLS1.3")));
     }
 
     @Test
