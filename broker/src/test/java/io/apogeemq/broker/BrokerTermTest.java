@@ -185,6 +185,9 @@ class BrokerTermTest {
                         getClass().getClassLoader(),
                         new Class<?>[] {Machine.class},
                         (proxy, method, arguments) -> {
+                            if (method.getName().equals("signingWith")) {
+                                return proxy;
+                            }
                             Object result = method.invoke(machine, arguments);
                             if (result instanceof Server) {
                                 noteThreads((ProcessorTable) arguments[1]);

@@ -104,6 +104,7 @@ class ApacheUserCommandsIT {
                         + "\nsecretKey: "
                         + GuardedBroker.ROOT_SECRET
                         + "\n");
+        Files.writeString(home.resolve("conf/logback_tools.xml"), "<configuration/>");
         return new ApacheTools(home, peer);
     }
 

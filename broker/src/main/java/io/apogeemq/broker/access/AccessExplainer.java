@@ -139,6 +139,9 @@ final class AccessExplainer {
         if (!view.sourceOf(asked.user).isEmpty()) {
             notes.add("the user is defined by " + view.sourceOf(asked.user));
         }
+        if (view.table().deleted().contains(asked.user)) {
+            notes.add("the user was deleted, which overrules settings and ACL files");
+        }
         Optional<User> user = view.rules().user(asked.user);
         if (user.filter(it -> it.secrets().isEmpty()).isPresent()) {
             notes.add("the user can't sign in: no key of this broker opens its password");
