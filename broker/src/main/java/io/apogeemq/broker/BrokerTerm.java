@@ -181,9 +181,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             groups,
                             offsets,
                             delays,
-                            pulls,
-                            acks,
-                            this::nameServers,
+                            pulls, pops, acks, this::nameServers,
                             before.map(it -> it.copyJobs));
             growth =
                     new GrowthFeature(
@@ -213,9 +211,9 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             new FailoverFeature(host, election);
             new BackupFeature(host, follower.tables());
             new BrokerAdminFeature(host, topics, stats, delays, follower, roles);
-            var lag = new LagFeature(host, topics, groups, offsets, stats, delays);
-            new InspectFeature(host, topics, groups, offsets, stats, flow, lag);
-            new GroupAdminFeature(host, state, topics, groups, offsets, pulls, stats);
+            var lag = new LagFeature(host, topics, groups, offsets, stats, delays, pops);
+            new InspectFeature(host, topics, groups, offsets, stats, flow, pops, lag);
+            new GroupAdminFeature(host, state, topics, groups, offsets, pulls, pops, stats);
 
             // Clients come last and leave first. Nothing below declares a request.
             ports = new ClientPorts(host, config.bindAddress(), before.map(it -> it.ports));
@@ -240,8 +238,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                                     delays,
                                     transactions,
                                     flow,
-                                    pulls,
-                                    follower,
+                                    pulls, pops, follower,
                                     registration));
         } catch (RuntimeException | Error e) {
             host.close();

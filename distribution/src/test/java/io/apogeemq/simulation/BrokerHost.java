@@ -59,6 +59,7 @@ final class BrokerHost {
     private BrokerServer broker; // null until it is started, and while it stops
     private boolean isConfiguredMaster;
     private boolean isDown = true;
+    private int starts;
     private boolean hasLostPages;
     private boolean isStale;
 
@@ -89,8 +90,13 @@ final class BrokerHost {
 
     // ---- life
 
+    int starts() {
+        return starts;
+    }
+
     void start() {
         isDown = false;
+        starts++;
         disk.stopWritingBack(); // a power cut chooses among the same sectors, at less cost
         network.setPower(ip, true);
         process = new SimulatedProcess(time, network, ip);

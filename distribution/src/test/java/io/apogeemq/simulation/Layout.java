@@ -7,9 +7,10 @@ import java.util.List;
  *
  * @param minCopies the setting {@code minInSyncReplicas}
  * @param hasStorageFaults whether messages expire, disks fill, and a store goes stale
+ * @param hasPops whether groups pop beside the one that pulls
  */
 record Layout(
-        Kind kind, int brokers, int minCopies, boolean isSyncFlush, boolean hasStorageFaults) {
+        Kind kind, int brokers, int minCopies, boolean isSyncFlush, boolean hasStorageFaults, boolean hasPops) {
     /** How masters are chosen, and what they wait for. */
     enum Kind {
         ELECTED,
@@ -21,12 +22,13 @@ record Layout(
     static Layout draw(Timeline time) {
         boolean isSyncFlush = time.oneIn(3);
         boolean storage = Math.floorMod(time.seed(), 4) == 2;
+        boolean pops = Math.floorMod(time.seed(), 8) == 7 || Math.floorMod(time.seed(), 16) == 2;
         return switch (time.random().nextInt(10)) {
-            case 0, 1 -> new Layout(Kind.SYNC_MASTER, 2, 1, isSyncFlush, storage);
-            case 2 -> new Layout(Kind.ASYNC_MASTER, 2, 1, isSyncFlush, storage);
-            case 3 -> new Layout(Kind.ELECTED_UNCLEANLY, 2, 1, isSyncFlush, storage);
-            case 4 -> new Layout(Kind.ELECTED, 2, 1, isSyncFlush, storage);
-            default -> new Layout(Kind.ELECTED, 3, time.oneIn(2) ? 1 : 2, isSyncFlush, storage);
+            case 0, 1 -> new Layout(Kind.SYNC_MASTER, 2, 1, isSyncFlush, storage, pops);
+            case 2 -> new Layout(Kind.ASYNC_MASTER, 2, 1, isSyncFlush, storage, pops);
+            case 3 -> new Layout(Kind.ELECTED_UNCLEANLY, 2, 1, isSyncFlush, storage, pops);
+            case 4 -> new Layout(Kind.ELECTED, 2, 1, isSyncFlush, storage, pops);
+            default -> new Layout(Kind.ELECTED, 3, time.oneIn(2) ? 1 : 2, isSyncFlush, storage, pops);
         };
     }
 

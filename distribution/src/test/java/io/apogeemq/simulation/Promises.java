@@ -38,6 +38,7 @@ final class Promises {
     private BrokerHost master;
     private int epoch;
     private int checkedEpoch;
+    private int promotions;
     private boolean hadTotalLoss;
     private long voidBefore; // 0: nothing may be lost
 
@@ -54,6 +55,11 @@ final class Promises {
     /** The broker that was made the master last. */
     BrokerHost master() {
         return master;
+    }
+
+    /** How often a broker has started or was elected, at least. */
+    int terms() {
+        return brokers.stream().mapToInt(BrokerHost::starts).sum() - brokers.size() + Math.max(epoch, promotions);
     }
 
     List<BrokerHost> keepers() {
@@ -153,6 +159,7 @@ final class Promises {
 
     void promoted(BrokerHost next) {
         master = next;
+        promotions++;
         keepers = brokers;
         if (layout.kind() == Layout.Kind.ASYNC_MASTER) {
             keepers = List.of(next);

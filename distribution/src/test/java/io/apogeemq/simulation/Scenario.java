@@ -29,6 +29,7 @@ final class Scenario {
     private final Producers producers;
     private final Reader reader;
     private final Administrator administrator;
+    private final List<Poppers> poppers;
 
     private Scenario(Timeline time) {
         this.time = time;
@@ -53,6 +54,10 @@ final class Scenario {
         this.producers = new Producers(time, network, brokers, promises);
         this.administrator = new Administrator(time, network, brokers, promises);
         this.reader = new Reader(time, network, brokers, promises);
+        this.poppers =
+                layout.hasPops()
+                        ? List.of(new Poppers(time, network, promises, false), new Poppers(time, network, promises, true))
+                        : List.of();
     }
 
     /**
@@ -88,6 +93,7 @@ final class Scenario {
         brokers.forEach(BrokerHost::start);
         producers.start();
         reader.start();
+        poppers.forEach(Poppers::start);
         administrator.start();
         operator.watchController();
         watchEpochs();
@@ -116,9 +122,21 @@ final class Scenario {
         }
         producers.stop();
         administrator.stop();
+        poppers.forEach(this::awaitAllPopped);
         await(this::difference);
         await(administrator::difference);
         promises.checkAll();
+    }
+
+    private void awaitAllPopped(Poppers group) {
+        await(() -> group.difference(queueOfMaster()));
+        List<String> queue = queueOfMaster();
+        await(() -> group.difference(queue));
+        group.check(queue, promises.terms());
+    }
+
+    private List<String> queueOfMaster() {
+        return operator.queue(promises.master(), operator.queueStart(promises.master()));
     }
 
     private void recoverFrom(StaleStores stale) {

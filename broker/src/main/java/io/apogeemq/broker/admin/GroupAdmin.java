@@ -1,6 +1,8 @@
 package io.apogeemq.broker.admin;
 
 import static io.apogeemq.common.access.Action.CREATE;
+import java.util.ArrayList;
+import java.util.function.Function;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.group.GroupConfigs;
@@ -63,8 +65,12 @@ public final class GroupAdmin {
     private final GroupConfigs groups;
     private final Confirmations confirmations;
     private final BrokerStats stats;
+    private final Function<DeleteSubscriptionGroupRequestHeader, List<StateEntry>> deletedWith;
 
-    public GroupAdmin(GroupConfigs groups, Confirmations confirmations, BrokerStats stats) {
+    /** @param deletedWith entries of other tables for a group that is deleted */
+    public GroupAdmin(GroupConfigs groups, Confirmations confirmations, BrokerStats stats,
+            Function<DeleteSubscriptionGroupRequestHeader, List<StateEntry>> deletedWith) {
+        this.deletedWith = requireNonNull(deletedWith, "deletedWith");
         this.groups = requireNonNull(groups, "groups");
         this.confirmations = requireNonNull(confirmations, "confirmations");
         this.stats = requireNonNull(stats, "stats");
@@ -181,11 +187,11 @@ public final class GroupAdmin {
     public void delete(RemotingCommand request, Reply reply) {
         var header = DeleteSubscriptionGroupRequestHeader.read(request.fields());
         confirmations.requireReplicas();
-        List<StateEntry> offsets =
-                header.cleanOffset()
-                        ? List.of(OffsetRow.removalOfGroup(header.groupName()))
-                        : List.of();
-        if (groups.remove(header.groupName(), offsets)) {
+        List<StateEntry> others = new ArrayList<>(deletedWith.apply(header));
+        if (header.cleanOffset()) {
+            others.add(OffsetRow.removalOfGroup(header.groupName()));
+        }
+        if (groups.remove(header.groupName(), others)) {
             log.info(
                     "group deleted group={} withOffsets={}",
                     header.groupName(),

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.admin;
 
+import io.apogeemq.broker.pop.PopFeature;
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
@@ -50,12 +51,12 @@ public final class GroupAdminFeature {
             TopicFeature topics,
             GroupFeature groups,
             OffsetFeature offsets,
-            PullFeature pulls,
+            PullFeature pulls, PopFeature pops,
             StatsFeature stats) {
         MessageStore store = host.store();
         ConsumerGroups consumers = groups.consumers();
 
-        var admin = new GroupAdmin(groups.configs(), state.confirmations(), stats.counters());
+        var admin = new GroupAdmin(groups.configs(), state.confirmations(), stats.counters(), it -> pops.entriesForDeletedGroup(it.groupName(), it.cleanOffset()));
         host.serve(
                 UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,
                 admin::createOrUpdate,

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.copyjob;
 
+import io.apogeemq.broker.pop.PopFeature;
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.remoting.code.RequestCode.COPY_JOB;
@@ -43,7 +44,7 @@ public final class CopyJobFeature {
             GroupFeature groups,
             OffsetFeature offsets,
             DelayFeature delays,
-            PullFeature pulls,
+            PullFeature pulls, PopFeature pops,
             Supplier<AckPolicy> acks,
             Supplier<List<String>> nameServers,
             Optional<CopyJobFeature> before) {
@@ -68,7 +69,7 @@ public final class CopyJobFeature {
                                         holds.oldestNeeded(store)),
                         () -> {});
 
-        var targets = new RedriveTargets(topics.configs(), topics.system());
+        var targets = new RedriveTargets(topics.configs(), topics.system(), pops::retryTopicForRedrive);
         Optional<CopyEngine> engine =
                 host.onMaster(() -> engine(host, state, topics, delays, targets, nameServers));
         new RedriveFeature(host, engine, targets, acks);

@@ -127,7 +127,7 @@ final class BrokerInspector {
                 List.of(),
                 row.isPaused(),
                 row.isBroadcasting(),
-                row.isFiltered());
+                row.isFiltered(), row.isPopping());
     }
 
     private List<Arrivals> givenUp() {

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.inspect;
 
+import io.apogeemq.broker.pop.PopFeature;
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.common.access.Action.GET;
@@ -30,8 +31,8 @@ public final class InspectFeature {
             OffsetFeature offsets,
             StatsFeature stats,
             FlowFeature flow,
-            LagFeature lag) {
-        var stalls = new StallWatch(host, topics.configs(), groups, offsets.committed());
+            PopFeature pops, LagFeature lag) {
+        var stalls = new StallWatch(host, topics.configs(), groups, offsets.committed(), pops);
         var growth = new LogGrowth(host.store().offsets().max());
         host.every(StallWatch.INTERVAL, "stalls", stalls::sampleAll, host.admin());
         host.every(

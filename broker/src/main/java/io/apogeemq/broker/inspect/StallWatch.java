@@ -1,5 +1,7 @@
 package io.apogeemq.broker.inspect;
 
+import io.apogeemq.broker.pop.PopFeature;
+import io.apogeemq.broker.pop.PopStanding;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.GroupFeature;
@@ -34,7 +36,8 @@ final class StallWatch {
 
     private record QueueKey(String topic, int queueId) {}
 
-    private record Since(long queueOffset, long nanos) {}
+    /** @param front where the next messages come from: a group that pops goes on past those that are open */
+    private record Since(long queueOffset, long front, long nanos) {}
 
     private record Watched(long connectedNanos, Map<QueueKey, Since> queues) {}
 
@@ -46,10 +49,12 @@ final class StallWatch {
     private final TopicConfigs topics;
     private final GroupFeature groups;
     private final ConsumerOffsets offsets;
+    private final PopFeature pops;
     private final ConcurrentMap<String, Watched> byGroup = new ConcurrentHashMap<>();
 
     StallWatch(
-            FeatureHost host, TopicConfigs topics, GroupFeature groups, ConsumerOffsets offsets) {
+            FeatureHost host, TopicConfigs topics, GroupFeature groups, ConsumerOffsets offsets, PopFeature pops) {
+        this.pops = pops;
         this.store = host.store();
         this.clock = host.clock();
         this.topics = topics;
@@ -103,11 +108,12 @@ final class StallWatch {
                 // A pull consumer without offsets here may keep them elsewhere.
                 boolean commits =
                         at.hasOffset() || group.consumeType() == ConsumeType.CONSUME_PASSIVELY;
-                if (commits && at.next() < at.end()) {
+                long front = pops.standing(group.name(), topic, queueId).map(PopStanding::next).orElse(at.next());
+                if (commits && front < at.end()) {
                     var queue = new QueueKey(topic, queueId);
                     Since since = before.queues.get(queue);
-                    boolean hasMoved = since == null || since.queueOffset != at.next();
-                    queues.put(queue, hasMoved ? new Since(at.next(), now) : since);
+                    boolean hasMoved = since == null || since.queueOffset != at.next() || since.front != front;
+                    queues.put(queue, hasMoved ? new Since(at.next(), front, now) : since);
                 }
             }
         }

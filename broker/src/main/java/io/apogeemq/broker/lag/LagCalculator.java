@@ -1,5 +1,8 @@
 package io.apogeemq.broker.lag;
 
+import io.apogeemq.broker.pop.PopFeature;
+import io.apogeemq.broker.pop.PopStanding;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.delay.WaitingRetries;
@@ -45,12 +48,20 @@ final class LagCalculator {
 
     private record Row(String group, String topic) {}
 
+    /**
+     * What a group has not finished in a queue: three counts, then three offsets.
+     *
+     * @param taken behind the last pull or pop
+     */
+    private record Open(long ready, long inFlight, long putOff, long oldest, long firstReady, long taken) {}
+
     private final FeatureHost host;
     private final MessageStore store;
     private final TopicConfigs topics;
     private final GroupConfigs groups;
     private final ConsumerGroups consumers;
     private final ConsumerOffsets offsets;
+    private final PopFeature pops;
     private final Optional<WaitingRetries> retries;
     private final Map<Row, Pace> paces = new ConcurrentHashMap<>();
 
@@ -61,7 +72,8 @@ final class LagCalculator {
             GroupConfigs groups,
             ConsumerGroups consumers,
             ConsumerOffsets offsets,
-            Optional<WaitingRetries> retries) {
+            PopFeature pops, Optional<WaitingRetries> retries) {
+        this.pops = pops;
         this.host = host;
         this.store = host.store();
         this.topics = topics;
@@ -76,7 +88,7 @@ final class LagCalculator {
         SortedSet<String> found = offsets.topicsOf(group);
         Set<String> subscribed = consumers.find(group).subscriptions().keySet();
         if (!subscribed.isEmpty()) {
-            found.retainAll(subscribed);
+            found.removeIf(topic -> !subscribed.contains(TopicMark.poppedTopic(group, topic)));
         }
         return found;
     }
@@ -93,22 +105,17 @@ final class LagCalculator {
 
     private QueueLag queue(String group, String topic, int queueId, boolean isOnline) {
         var at = QueueStanding.of(offsets, store, group, topic, queueId);
-        long next = at.next();
-        long pulled = pulled(at, group, topic, queueId);
+        Open open = open(at, group, topic, queueId, isOnline);
         var progress =
                 new QueueProgress(
-                        at.end(),
-                        next,
-                        Math.max(0, store.storeTimestamp(topic, queueId, next - 1)),
-                        pulled);
-        long inFlight = inFlight(at, pulled, isOnline);
-        OptionalLong age = next == at.end() ? OptionalLong.of(0) : age(topic, queueId, next);
+                        at.end(), at.next(), Math.max(0, store.storeTimestamp(topic, queueId, at.next() - 1)), open.taken);
+        OptionalLong age = open.oldest == at.end() ? OptionalLong.of(0) : age(topic, queueId, open.oldest);
         return new QueueLag(
                 queueId,
                 progress,
                 new Lag(
-                        progress.behind() - inFlight,
-                        inFlight,
+                        open.ready,
+                        open.inFlight,
                         lost(at, topic, queueId),
                         0,
                         UNKNOWN,
@@ -117,13 +124,26 @@ final class LagCalculator {
                         UNKNOWN));
     }
 
-    private long pulled(QueueStanding at, String group, String topic, int queueId) {
-        return Math.max(at.next(), at.within(offsets.pulled(group, topic, queueId)));
+    private Open open(QueueStanding at, String group, String topic, int queueId, boolean isOnline) {
+        PopStanding leases = pops.standing(group, topic, queueId).orElse(null);
+        long pulled = Math.max(at.next(), at.within(offsets.pulled(group, topic, queueId)));
+        if (leases == null) {
+            long inFlight = isOnline ? pulled - at.next() : 0; // what a group without members has pulled comes again
+            return new Open(at.end() - at.next() - inFlight, inFlight, 0, at.next(), at.next() + inFlight, pulled);
+        }
+        long next = at.within(leases.next());
+        long oldest = Math.min(at.next(), at.within(leases.oldest()));
+        return new Open(
+                at.end() - next + leases.returned(), leases.inFlight(), leases.putOff(), oldest,
+                leases.returned() > 0 ? oldest : next, next);
     }
 
-    /** What a group without members has pulled comes again. */
-    private static long inFlight(QueueStanding at, long pulled, boolean isOnline) {
-        return isOnline ? pulled - at.next() : 0;
+    private long putOff(String group, TopicConfig topic) {
+        long sum = 0;
+        for (int queueId = 0; queueId < topic.readQueueNums(); queueId++) {
+            sum += pops.standing(group, topic.topicName(), queueId).map(PopStanding::putOff).orElse(0);
+        }
+        return sum;
     }
 
     /**
@@ -169,25 +189,26 @@ final class LagCalculator {
         String topic = config.topicName();
         long ready = 0;
         long inFlight = 0;
+        long putOff = 0;
         long lost = 0;
         long oldest = 0;
         long oldestReady = 0;
         List<Long> behind = byQueue ? new ArrayList<>() : List.of();
         for (int queueId = 0; queueId < config.readQueueNums(); queueId++) {
             var at = QueueStanding.of(offsets, store, group, topic, queueId);
-            long flying = inFlight(at, pulled(at, group, topic, queueId), isOnline);
-            long firstReady = at.next() + flying;
-            long age = at.next() < at.end() ? age(topic, queueId, at.next()).orElse(0) : 0;
-            if (firstReady < at.end()) {
-                long readyAge = flying == 0 ? age : age(topic, queueId, firstReady).orElse(0);
+            Open open = open(at, group, topic, queueId, isOnline);
+            long age = open.oldest < at.end() ? age(topic, queueId, open.oldest).orElse(0) : 0;
+            if (open.firstReady < at.end()) {
+                long readyAge = open.firstReady == open.oldest ? age : age(topic, queueId, open.firstReady).orElse(0);
                 oldestReady = Math.max(oldestReady, readyAge);
             }
             oldest = Math.max(oldest, age);
-            ready += at.end() - firstReady;
-            inFlight += flying;
+            ready += open.ready;
+            inFlight += open.inFlight;
+            putOff += open.putOff;
             lost += lost(at, topic, queueId);
             if (byQueue) {
-                behind.add(at.end() - at.next());
+                behind.add(open.ready + open.inFlight + open.putOff);
             }
         }
         long unreadable = unreadable(group, config);
@@ -195,9 +216,7 @@ final class LagCalculator {
                 group,
                 topic,
                 ready,
-                inFlight,
-                waiting,
-                lost,
+                inFlight, waiting + putOff, lost,
                 unreadable,
                 oldest,
                 oldestReady,
@@ -248,7 +267,8 @@ final class LagCalculator {
         for (int queueId = 0; queueId < topic.readQueueNums(); queueId++) {
             var at = QueueStanding.of(offsets, store, group, topic.topicName(), queueId);
             // Not next(): what retention deletes is no progress. Nor is a group's first offset.
-            committed += at.committed();
+            Optional<PopStanding> leases = pops.standing(group, topic.topicName(), queueId);
+            committed += leases.map(it -> it.next() - it.inFlight() - it.putOff() - it.returned()).orElse(at.committed());
             end += at.end();
             epoch += offsets.resets(group, topic.topicName(), queueId) + (at.hasOffset() ? 1 : 0);
         }
@@ -270,7 +290,7 @@ final class LagCalculator {
             boolean isPaused = groups.isReadForbidden(group, name);
             boolean hasTimes = !members.isBroadcasting();
             // Retries first: one that is delivered meanwhile counts twice, rather than not at all.
-            OptionalLong waiting = waitingRetries(group, name);
+            OptionalLong waiting = waitingRetries(group, topic);
             List<QueueLag> queues = queues(group, topic);
             Lag sum = Lag.sum(queues.stream().map(QueueLag::lag));
             return new TopicLag(
@@ -289,12 +309,13 @@ final class LagCalculator {
                     queues,
                     isPaused,
                     members.isBroadcasting(),
-                    isFilter(members.subscriptionOrNull(name)));
+                    isFilter(members.subscriptionOrNull(name)), pops.isPopping(group, name));
         }
 
-        private OptionalLong waitingRetries(String group, String topic) {
+        private OptionalLong waitingRetries(String group, TopicConfig config) {
+            String topic = config.topicName();
             if (!topic.equals(GroupName.retryTopic(group))) {
-                return OptionalLong.of(0);
+                return OptionalLong.of(putOff(group, config));
             }
             if (retries.isEmpty()) {
                 return UNKNOWN;

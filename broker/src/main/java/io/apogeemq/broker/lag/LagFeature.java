@@ -1,5 +1,6 @@
 package io.apogeemq.broker.lag;
 
+import io.apogeemq.broker.pop.PopFeature;
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.common.access.Action.GET;
@@ -53,7 +54,7 @@ public final class LagFeature {
             GroupFeature groups,
             OffsetFeature offsets,
             StatsFeature stats,
-            DelayFeature delays) {
+            DelayFeature delays, PopFeature pops) {
         Optional<WaitingRetries> retries =
                 host.onMaster(
                         () -> new WaitingRetries(host.store(), delays.deliveries(), host.clock()));
@@ -65,8 +66,7 @@ public final class LagFeature {
                         topics.configs(),
                         groups.configs(),
                         groups.consumers(),
-                        offsets.committed(),
-                        retries);
+                        offsets.committed(), pops, retries);
         host.every(Pace.SAMPLE_INTERVAL, "pace", calculator::samplePaces, host.admin());
 
         var requests =

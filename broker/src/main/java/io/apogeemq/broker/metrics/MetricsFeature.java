@@ -1,5 +1,6 @@
 package io.apogeemq.broker.metrics;
 
+import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.config.MetricsKeys;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
@@ -35,7 +36,7 @@ public final class MetricsFeature {
             DelayFeature delays,
             TransactionFeature transactions,
             FlowFeature flow,
-            PullFeature pulls,
+            PullFeature pulls, PopFeature pops,
             FollowerFeature follower,
             RegistrationFeature registration) {}
 

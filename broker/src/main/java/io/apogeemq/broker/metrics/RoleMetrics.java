@@ -1,5 +1,6 @@
 package io.apogeemq.broker.metrics;
 
+import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.config.MetricsKeys;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
@@ -22,6 +23,10 @@ final class RoleMetrics {
             scrape.add(Metric.WATERMARK, host.coldRead().queued(), "pull");
             scrape.add(Metric.WATERMARK, host.admin().queued(), "admin");
             scrape.add(Metric.PARKED_PULLS, sources.pulls().longPolls().parked());
+            PopFeature.Counts pops = sources.pops().counts();
+            scrape.add(Metric.POP_LEASES, (double) pops.leases());
+            scrape.add(Metric.POP_EXPIRED, (double) pops.expired());
+            scrape.add(Metric.POP_AT_LIMIT, (double) pops.timesAtLimit());
         }
     }
 

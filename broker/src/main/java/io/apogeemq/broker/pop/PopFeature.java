@@ -1,5 +1,9 @@
 package io.apogeemq.broker.pop;
 
+import java.util.ArrayList;
+import io.apogeemq.broker.group.ConsumerGroups;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.broker.state.StateEntry;
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
@@ -100,6 +104,8 @@ public final class PopFeature {
     private final PopRetryTopics retries;
     private final PopTopics popped;
     private final ConsumeModes modes;
+    private final ConsumerGroups consumers;
+    private final TopicFeature topicFeature;
     private final Clock clock;
     private final Optional<Serving> serving;
 
@@ -112,8 +118,15 @@ public final class PopFeature {
                         ? before.get().table
                         : journal.open(new LeaseTable(journal, needs.offsets.table()));
         retries = new PopRetryTopics(host.store(), topics, needs.groups.configs(), offsets);
-        popped = new PopTopics(offsets, needs.pulls.longPolls(), retries, needs.groups);
+        if (before.isEmpty()) {
+            topics.addDependent(retries);
+        }
         modes = needs.groups.modes();
+        consumers = needs.groups.consumers();
+        topicFeature = needs.topics;
+        popped =
+                new PopTopics(offsets, needs.pulls.longPolls(), retries,
+                        (group, topic) -> modes.is(group, topic, RequestMode.Mode.PULL) && pullsRetries(group));
         clock = host.clock();
         serving = host.onMaster(() -> lead(host, needs));
         needs.stats.addStatusRows(this::statusRows);
@@ -243,8 +256,29 @@ public final class PopFeature {
                 .flatMap(PopQueue::standing);
     }
 
-    /** The POP retry topics that a group has for a topic. */
-    public List<String> retryTopics(String group, String topic) {
-        return retries.of(group, topic);
+    /**
+     * The topic from which a group pops the retries of a topic, created if missing; empty if it pulls them.
+     *
+     * @param wasPopped whether the group has popped the message, which tells while it is offline
+     */
+    public Optional<String> retryTopicForRedrive(String group, String topic, boolean wasPopped) {
+        boolean pops =
+                topicFeature.configs().find(topic).isPresent()
+                        && !modes.is(group, topic, RequestMode.Mode.PULL)
+                        && (isPopping(group, topic) || (wasPopped && !pullsRetries(group)));
+        return serving.filter(it -> pops).flatMap(it -> it.redelivery.retryTopic(popped.findOrAdd(group, topic)));
+    }
+
+    /** What goes with a deleted group: its modes, and with its offsets its retries. Its leases end within a second. */
+    public List<StateEntry> entriesForDeletedGroup(String group, boolean withOffsets) {
+        List<StateEntry> entries = new ArrayList<>(modes.entriesForDeletedGroup(group));
+        if (withOffsets) {
+            entries.addAll(topicFeature.entriesForDeleting(retries.of(group)));
+        }
+        return entries;
+    }
+
+    private boolean pullsRetries(String group) {
+        return consumers.find(group).subscriptionOrNull(GroupName.retryTopic(group)) != null;
     }
 }

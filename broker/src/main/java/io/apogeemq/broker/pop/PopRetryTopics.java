@@ -1,5 +1,7 @@
 package io.apogeemq.broker.pop;
 
+import io.apogeemq.broker.state.StateEntry;
+import io.apogeemq.broker.topic.TopicDependent;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.topic.TopicConfigs;
@@ -16,7 +18,7 @@ import java.util.stream.Stream;
  *
  * <p>Threads: safe for any thread; does not block.
  */
-final class PopRetryTopics {
+final class PopRetryTopics implements TopicDependent {
     private final MessageReads store;
     private final TopicConfigs topics;
     private final GroupConfigs groups;
@@ -47,8 +49,22 @@ final class PopRetryTopics {
                         || offsets.groupsOf(retryTopic).isEmpty());
     }
 
-    /** The existing retry topics of a group for a topic. */
-    List<String> of(String group, String topic) {
+    @Override
+    public List<StateEntry> entriesFor(TopicConfig topic) {
+        return List.of();
+    }
+
+    /** A topic of the same name would get the retries of the deleted one. */
+    @Override
+    public List<String> deletedWith(String topic) {
+        return offsets.groupsOf(topic).stream().flatMap(group -> of(group, topic).stream()).toList();
+    }
+
+    /** The existing retry topics of a group. */
+    List<String> of(String group) {
+        return offsets.topicsOf(group).stream().flatMap(topic -> of(group, topic).stream()).toList();
+    }
+    private List<String> of(String group, String topic) {
         return Stream.of(TopicMark.RETRY_V1, TopicMark.RETRY_V2)
                 .filter(mark -> topics.find(mark.storedTopic(group, topic)).isPresent())
                 .filter(

@@ -1,14 +1,12 @@
 package io.apogeemq.broker.pop;
 
-import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.pull.LongPollTable;
-import io.apogeemq.common.group.GroupName;
-import io.apogeemq.remoting.protocol.pop.RequestMode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,7 +32,7 @@ final class PopTopics {
     private final ConsumerOffsets offsets;
     private final LongPollTable longPolls;
     private final PopRetryTopics retries;
-    private final GroupFeature groups;
+    private final BiPredicate<String, String> isPulled;
     private final ConcurrentMap<String, OfGroup> byGroup = new ConcurrentHashMap<>();
     private final Set<PopQueue> watched = ConcurrentHashMap.newKeySet();
     private final AtomicInteger leases = new AtomicInteger();
@@ -43,12 +41,11 @@ final class PopTopics {
     PopTopics(
             ConsumerOffsets offsets,
             LongPollTable longPolls,
-            PopRetryTopics retries,
-            GroupFeature groups) {
+            PopRetryTopics retries, BiPredicate<String, String> isPulled) {
         this.offsets = offsets;
         this.longPolls = longPolls;
         this.retries = retries;
-        this.groups = groups;
+        this.isPulled = isPulled;
     }
 
     /** Sets who is told when there is a first thing to watch. */
@@ -107,9 +104,7 @@ final class PopTopics {
      * left of the leases, and pops get nothing.
      */
     boolean isPulled(String group, String topic) {
-        return groups.modes().is(group, topic, RequestMode.Mode.PULL)
-                && groups.consumers().find(group).subscriptionOrNull(GroupName.retryTopic(group))
-                        != null;
+        return isPulled.test(group, topic);
     }
 
     int leases() {

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.pop;
 
+import java.util.Optional;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.config.PopKeys;
 import io.apogeemq.broker.copy.Copy;
@@ -109,52 +110,62 @@ final class Redelivery {
                                 Integer.MAX_VALUE,
                                 (long) message.reconsumeTimes() + lease.attempts());
         if (lease.hasFailed() && rules.isDead(group, attempts - 1, 0, -1)) {
-            TopicConfig letters = Returns.deadLetterTopic(group);
-            Copy letter = Returns.deadLetter(message, popped.topic(), letters.topicName());
-            boolean isStored = append(popped, letter.withReconsumeTimes(attempts), letters, true);
-            if (isStored) {
-                stats.gaveUp(popped.group(), popped.topic());
-            }
-            return isStored;
+            return giveUp(popped, group, message, lease, attempts);
         }
         if (lease.isOrderly() && !isPulled) {
             return false;
         }
-        TopicConfig target = isPulled ? Returns.retryTopic(group) : retryTopic(popped);
-        Copy copy =
-                Returns.copy(message, popped.topic(), target.topicName(), 0)
-                        .withReconsumeTimes(attempts);
-        if (lease.hasFailed() && message.property(PropertyKeys.FIRST_POP_TIME).isEmpty()) {
-            copy = copy.with(PropertyKeys.FIRST_POP_TIME, Long.toString(lease.popTime()));
-        }
-        copy = copy.trimmed();
-        return (isPulled ? copy.fits() : PoppedRecords.hasRoomForReceipt(copy))
-                && target.topicName().length() <= TopicName.MAX_RETRY_LENGTH
-                && append(popped, copy, target, lease.hasFailed());
-    }
-
-    private TopicConfig retryTopic(PopTopic popped) {
-        boolean isV2 =
-                Boolean.parseBoolean(live.values().text(PopKeys.ENABLE_RETRY_TOPIC_V2))
-                        || !popped.ownsV1();
-        PopQueue queue = popped.queue(isV2 ? TopicMark.RETRY_V2 : TopicMark.RETRY_V1, 0);
-        if (topics.find(queue.topic()).isPresent()) {
-            queue.startAt(store.minOffset(queue.topic(), 0));
-        }
-        return TopicConfig.of(queue.topic(), 1, 1, QueuePermission.READ_WRITE);
-    }
-
-    private boolean append(PopTopic popped, Copy copy, TopicConfig target, boolean isCounted) {
-        if (topics.size() >= AutoCreate.MAX_TOPICS && topics.find(target.topicName()).isEmpty()) {
-            warn(popped, "the broker has no room for topic '" + target.topicName() + "'");
+        Optional<String> target = isPulled ? created(Returns.retryTopic(group)) : retryTopic(popped);
+        if (target.isEmpty()) {
+            warn(popped, "the broker has too many topics, or the name would be too long");
             return false;
         }
-        if (topics.createIfAbsent(target)) {
-            popped.retryQueues()
-                    .forEach(
-                            queue ->
-                                    queue.startAt(store.minOffset(queue.topic(), queue.queueId())));
+        Copy copy = withPopTime(Returns.copy(message, popped.topic(), target.get(), 0).withReconsumeTimes(attempts).trimmed(), lease);
+        return (isPulled ? copy.fits() : PoppedRecords.hasRoomForReceipt(copy)) && append(popped, copy, lease.hasFailed());
+    }
+
+    private boolean giveUp(PopTopic popped, SubscriptionGroupConfig group, SourceRecord message, PopQueue.Leased lease, int attempts) {
+        created(Returns.retryTopic(group)); // a redrive names it
+        boolean isStored =
+                created(Returns.deadLetterTopic(group))
+                        .map(topic -> Returns.deadLetter(message, popped.topic(), topic).withReconsumeTimes(attempts))
+                        .filter(letter -> append(popped, withPopTime(letter, lease), true))
+                        .isPresent();
+        if (isStored) {
+            stats.gaveUp(popped.group(), popped.topic());
         }
+        return isStored;
+    }
+
+    private static Copy withPopTime(Copy copy, PopQueue.Leased lease) {
+        if (!lease.hasFailed() || !copy.source().property(PropertyKeys.FIRST_POP_TIME).isEmpty()) {
+            return copy;
+        }
+        Copy marked = copy.with(PropertyKeys.FIRST_POP_TIME, Long.toString(lease.popTime()));
+        return marked.fits() ? marked : copy;
+    }
+
+    /**
+     * The topic for the group's retries, which is created and marked as its own by an offset; empty if the broker can't
+     * have it. Any thread that may block.
+     */
+    synchronized Optional<String> retryTopic(PopTopic popped) {
+        boolean isV2 = Boolean.parseBoolean(live.values().text(PopKeys.ENABLE_RETRY_TOPIC_V2)) || !popped.ownsV1();
+        PopQueue queue = popped.queue(isV2 ? TopicMark.RETRY_V2 : TopicMark.RETRY_V1, 0);
+        Optional<String> created = created(TopicConfig.of(queue.topic(), 1, 1, QueuePermission.READ_WRITE));
+        created.ifPresent(topic -> queue.startAt(store.minOffset(topic, 0)));
+        return created;
+    }
+
+    private Optional<String> created(TopicConfig topic) {
+        String name = topic.topicName();
+        if (topics.find(name).isEmpty() && topics.size() < AutoCreate.MAX_TOPICS && name.length() <= TopicName.MAX_RETRY_LENGTH) {
+            topics.createIfAbsent(topic);
+        }
+        return topics.find(name).map(TopicConfig::topicName);
+    }
+
+    private boolean append(PopTopic popped, Copy copy, boolean isCounted) {
         AppendReceipt receipt = new AppendReceipt();
         copier.append(copy, receipt);
         if (!receipt.isStored()) {

@@ -1,5 +1,7 @@
 package io.apogeemq.broker.redrive;
 
+import io.apogeemq.common.group.GroupName;
+import java.util.Optional;
 import io.apogeemq.broker.topic.SystemTopics;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.topic.QueuePermission;
@@ -12,12 +14,25 @@ import io.apogeemq.common.topic.TopicName;
  * <p>Threads: safe for any thread.
  */
 public final class RedriveTargets {
+    /** A group that pops does not read its own retry topic. */
+    public interface PopRetries {
+        /** The topic, created if missing, from which the group pops retries of a topic; empty if it pulls them. */
+        Optional<String> topicFor(String group, String origin, boolean wasPopped);
+    }
+
     private final TopicConfigs topics;
+    private final PopRetries popRetries;
     private final SystemTopics systemTopics;
 
-    public RedriveTargets(TopicConfigs topics, SystemTopics systemTopics) {
+    public RedriveTargets(TopicConfigs topics, SystemTopics systemTopics, PopRetries popRetries) {
+        this.popRetries = popRetries;
         this.topics = topics;
         this.systemTopics = systemTopics;
+    }
+
+    /** Where a dead letter goes that is sent back to its group. */
+    String retryTopic(String group, String origin, boolean wasPopped) {
+        return popRetries.topicFor(group, origin, wasPopped).orElse(GroupName.retryTopic(group));
     }
 
     boolean exists(String topic) {

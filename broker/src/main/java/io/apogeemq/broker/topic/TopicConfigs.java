@@ -1,5 +1,7 @@
 package io.apogeemq.broker.topic;
 
+import io.apogeemq.remoting.server.RequestRefused;
+import java.util.stream.Stream;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.state.StateTable;
@@ -145,6 +147,11 @@ public final class TopicConfigs implements StateTable {
             dependents.forEach(it -> entries.addAll(it.entriesFor(topic)));
         }
         return entries;
+    }
+
+    /** A topic, and those that exist only for it. */
+    List<String> withCompanions(String topic) {
+        return Stream.concat(Stream.of(topic), dependents.stream().flatMap(it -> it.deletedWith(topic).stream())).toList();
     }
 
     List<StateEntry> entriesForDeleted(Collection<String> unwanted) {

@@ -58,12 +58,7 @@ public final class TopicDeletions implements StateTable, TopicDependent {
     /** Deletes a topic with its messages, also those that wait for it in internal topics. */
     CompletableFuture<Optional<String>> delete(
             String topic, Confirmations confirmations, Executor executor) {
-        journal.change(
-                () -> {
-                    List<StateEntry> entries = topics.entriesForDeleted(List.of(topic));
-                    entries.add(StateEntry.removal(NAME, topic));
-                    return entries;
-                });
+        journal.change(() -> entriesForDeleting(topics.withCompanions(topic)));
         long end = pending.getOrDefault(topic, 0L);
         return finish(confirmations, executor)
                 .thenComposeAsync(
@@ -78,14 +73,15 @@ public final class TopicDeletions implements StateTable, TopicDependent {
     CompletableFuture<Optional<String>> deleteQueuesOf(
             List<String> unused, Confirmations confirmations, Executor executor) {
         journal.change(
-                () -> {
-                    List<String> absent =
-                            unused.stream().filter(topic -> topics.find(topic).isEmpty()).toList();
-                    List<StateEntry> entries = topics.entriesForDeleted(absent);
-                    absent.forEach(topic -> entries.add(StateEntry.removal(NAME, topic)));
-                    return entries;
-                });
+                () -> entriesForDeleting(unused.stream().filter(topic -> topics.find(topic).isEmpty()).toList()));
         return finish(confirmations, executor);
+    }
+
+    /** Their messages go within a second after the change is confirmed. */
+    List<StateEntry> entriesForDeleting(List<String> unwanted) {
+        List<StateEntry> entries = topics.entriesForDeleted(unwanted);
+        unwanted.forEach(topic -> entries.add(StateEntry.removal(NAME, topic)));
+        return entries;
     }
 
     /** Messages that were on their way lie behind the record. */

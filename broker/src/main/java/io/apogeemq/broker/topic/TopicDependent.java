@@ -12,6 +12,11 @@ public interface TopicDependent {
     /** Its entries for a topic that is created or changed; may refuse that. */
     List<StateEntry> entriesFor(TopicConfig topic);
 
+    /** The topics that an administrator deletes together with this one. */
+    default List<String> deletedWith(String topic) {
+        return List.of();
+    }
+
     /** Its entries for a topic that is deleted. */
     default List<StateEntry> entriesForDeleted(String topic) {
         return List.of();

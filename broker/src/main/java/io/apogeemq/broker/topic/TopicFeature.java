@@ -155,6 +155,11 @@ public final class TopicFeature {
         return topics.entriesForQueues(wanted);
     }
 
+    /** Entries for another feature's change, which delete topics with their messages. */
+    public List<StateEntry> entriesForDeleting(List<String> unwanted) {
+        return deletions.entriesForDeleting(unwanted);
+    }
+
     /** Answers when all changes so far are confirmed, and known to the name servers. */
     public void answerWhenRegistered(Reply reply) {
         topics.answerWhenRegistered(reply);

@@ -71,7 +71,7 @@ public final class TopicName {
         if (topic.isBlank()) {
             return Optional.of("The specified topic is blank.");
         }
-        if (!hasLegalCharacters(topic)) {
+        if (!hasLegalCharacters(topic) && !isPopRetryV2(topic)) {
             return Optional.of(
                     "The specified topic: "
                             + topic
@@ -87,6 +87,15 @@ public final class TopicName {
                             + ".");
         }
         return Optional.empty();
+    }
+
+    /** The newer name of a POP retry topic has a plus between group and topic. */
+    private static boolean isPopRetryV2(String topic) {
+        int plus = topic.indexOf('+');
+        return isRetry(topic)
+                && plus > RETRY_PREFIX.length()
+                && plus < topic.length() - 1
+                && hasLegalCharacters(topic.substring(0, plus) + topic.substring(plus + 1));
     }
 
     /** Whether every character is a letter, a digit or one of {@code % | - _}. */

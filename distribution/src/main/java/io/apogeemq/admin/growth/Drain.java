@@ -1,5 +1,6 @@
 package io.apogeemq.admin.growth;
 
+import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.error.ClientException;
 import io.apogeemq.common.group.GroupName;
@@ -182,7 +183,9 @@ final class Drain implements Operation {
 
     private Remaining unread(TopicWork work, Collection<String> known) {
         Set<String> groups = new TreeSet<>(known);
-        GroupName.ofRetryOrDeadLetterTopic(work.topic()).ifPresent(groups::add);
+        if (groups.stream().noneMatch(group -> TopicMark.isPopRetryTopic(group, work.topic()))) {
+            GroupName.ofRetryOrDeadLetterTopic(work.topic()).ifPresent(groups::add);
+        }
         if (groups.isEmpty() && work.broadcasting().isEmpty()) {
             return new Remaining(
                     work.messages(),

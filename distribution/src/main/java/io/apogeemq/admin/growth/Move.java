@@ -335,6 +335,7 @@ final class Move implements Operation {
     private void awaitConsumers() {
         session.awaitRoutes();
         recorded.await(this::heldLocks);
+        new PopRetries(session, recorded, source, target, copying.name() + ":").copy(brokers.topic(source, topic));
     }
 
     /**

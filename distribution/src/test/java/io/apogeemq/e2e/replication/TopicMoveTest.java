@@ -1,5 +1,10 @@
 package io.apogeemq.e2e.replication;
 
+import static org.awaitility.Awaitility.await;
+import io.apogeemq.remoting.protocol.pop.ChangeInvisibleTimeRequestHeader;
+import java.util.stream.Collectors;
+import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
+import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import static io.apogeemq.e2e.replication.GrowingCluster.sorted;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -66,6 +71,39 @@ class TopicMoveTest {
         assertEquals(unread, cluster.consume("G", "Orders"));
         assertEquals(List.of(), cluster.plans("a"));
         assertEquals(List.of(), cluster.admin().copyJobs().list(cluster.master("b")));
+    }
+
+    @Test
+    void aGroupThatPopsGetsItsRetriesAndOpenMessagesAtTheTarget() {
+        cluster.send("Orders", 2);
+        List<PoppedMessage> popped = pop("a", 2);
+        var failed = ChangeInvisibleTimeRequestHeader.of("P", "Orders", popped.get(0).receipt(), 0);
+        call("a", RemotingCommand.request(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, failed)).release();
+        await().atMost(Deadline.LONG)
+                .until(() -> cluster.admin().growth().topic(cluster.master("a"), "%RETRY%P_Orders").filter(it -> it.messages() == 1).isPresent());
+
+        cluster.run(MOVE + " --finish");
+
+        assertEquals(
+                popped.stream().map(it -> it.message().msgId()).collect(Collectors.toSet()),
+                pop("b", 2).stream().map(it -> it.message().msgId()).collect(Collectors.toSet()));
+        assertEquals(List.of(), cluster.admin().copyJobs().list(cluster.master("b")));
+    }
+
+    private List<PoppedMessage> pop(String broker, int count) {
+        var header = new PopMessageRequestHeader("P", "Orders", -1, 32, 3_600_000, 1000, 0, 0, "", "", false, "", false);
+        List<PoppedMessage> popped = new ArrayList<>();
+        await().atMost(Deadline.LONG).pollDelay(Duration.ZERO).until(() -> {
+            RemotingCommand answer = call(broker, RemotingCommand.request(RequestCode.POP_MESSAGE, header));
+            popped.addAll(PoppedMessage.allOf(answer, broker));
+            answer.release();
+            return popped.stream().map(it -> it.message().msgId()).distinct().count() >= count;
+        });
+        return popped;
+    }
+
+    private RemotingCommand call(String broker, RemotingCommand request) {
+        return cluster.admin().connections().call(cluster.master(broker), request, Deadline.LONG).join();
     }
 
     @Test

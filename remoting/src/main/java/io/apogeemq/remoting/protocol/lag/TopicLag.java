@@ -6,7 +6,7 @@ import io.apogeemq.remoting.json.JsonOut;
 import java.util.List;
 
 /**
- * The lag of a group in one topic on one broker. Waiting retries count in the group's retry topic.
+ * The lag of a group in one topic on one broker. Waiting retries count in the group's retry topic; those of a group that pops count where they were popped.
  * Immutable.
  *
  * @param queues the readable ones
@@ -15,6 +15,8 @@ import java.util.List;
  *     last reset or the start of the queue, and the times are unknown
  * @param isFiltered whether the members have a filter: then the counts include messages that they
  *     will not get
+ * @param isPopping whether the group pops the topic: then {@code inFlight} counts the messages that consumers have
+ *     leased, and {@code waitingRetries} those whose invisible time they have changed
  */
 public record TopicLag(
         String group,
@@ -24,11 +26,18 @@ public record TopicLag(
         List<QueueLag> queues,
         boolean isPaused,
         boolean isBroadcasting,
-        boolean isFiltered)
+        boolean isFiltered,
+        boolean isPopping)
         implements JsonBody {
 
     public TopicLag {
         queues = List.copyOf(queues);
+    }
+
+    /** Of a group that pulls. */
+    public TopicLag(String group, String topic, String brokerName, Lag lag, List<QueueLag> queues,
+            boolean isPaused, boolean isBroadcasting, boolean isFiltered) {
+        this(group, topic, brokerName, lag, queues, isPaused, isBroadcasting, isFiltered, false);
     }
 
     public static TopicLag read(JsonObject in) {
@@ -40,7 +49,7 @@ public record TopicLag(
                 in.arrayOrEmpty("queues").toObjects(QueueLag::read),
                 in.booleanOr("paused", false),
                 in.booleanOr("broadcasting", false),
-                in.booleanOr("filtered", false));
+                in.booleanOr("filtered", false), in.booleanOr("popping", false));
     }
 
     @Override
@@ -53,7 +62,10 @@ public record TopicLag(
                 .objects("queues", queues)
                 .member("paused", isPaused)
                 .member("broadcasting", isBroadcasting)
-                .member("filtered", isFiltered)
-                .endObject();
+                .member("filtered", isFiltered);
+        if (isPopping) {
+            out.member("popping", true);
+        }
+        out.endObject();
     }
 }

@@ -40,12 +40,19 @@ public enum TopicMark {
 
     /** The popped topic that a request means: clients name either that or one of the group's retry topics for it. */
     public static String poppedTopic(String group, String named) {
-        int separator = TopicName.RETRY_PREFIX.length() + group.length();
-        boolean isRetry =
-                TopicName.isRetry(named)
-                        && named.length() > separator + 1
-                        && named.startsWith(group, TopicName.RETRY_PREFIX.length())
-                        && (named.charAt(separator) == '_' || named.charAt(separator) == '+');
-        return isRetry ? named.substring(separator + 1) : named;
+        return isPopRetryTopic(group, named) ? named.substring(separator(group) + 1) : named;
+    }
+
+    /** Whether a topic has the name of one of the group's POP retry topics. */
+    public static boolean isPopRetryTopic(String group, String topic) {
+        int separator = separator(group);
+        return TopicName.isRetry(topic)
+                && topic.length() > separator + 1
+                && topic.startsWith(group, TopicName.RETRY_PREFIX.length())
+                && (topic.charAt(separator) == '_' || topic.charAt(separator) == '+');
+    }
+
+    private static int separator(String group) {
+        return TopicName.RETRY_PREFIX.length() + group.length();
     }
 }

@@ -1,0 +1,54 @@
+package io.apogeemq.broker.pop;
+
+import net.jqwik.api.ForAll;
+import java.util.Map;
+import java.util.Optional;
+import net.jqwik.api.Property;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import io.apogeemq.broker.pop.Leases.Grant;
+import io.apogeemq.broker.pop.Leases.State;
+class LeasesTest {
+    @Property(tries = 30, seed = "1")
+    void behavesLikeASortedMapAndComesBackFromItsBytes(@ForAll long seed) {
+        var random = new SplittableRandom(seed);
+        var leases = new Leases();
+        var model = new TreeMap<Long, Long>(); // offset to deadline
+        long next = random.nextLong(1L << 40);
+        for (int step = 0; step < 3000; step++) {
+            if (random.nextInt(100) < (step / 500 % 2 == 0 ? 70 : 30)) {
+                next += 1 + random.nextInt(3);
+                long deadline = random.nextLong(1L << 41);
+                leases.add(next, new Grant(step, deadline, false, "", null));
+                model.put(next, deadline);
+            } else {
+                Long offset = model.ceilingKey(next - random.nextInt(500));
+                if (offset != null) {
+                    leases.remove(leases.find(offset));
+                    model.remove(offset);
+                }
+            }
+            long probe = next - random.nextInt(600);
+            int from = leases.firstFrom(probe);
+            assertEquals(model.containsKey(probe), leases.find(probe) != Leases.NONE);
+            assertEquals(Optional.ofNullable(model.ceilingKey(probe)), from == Leases.NONE ? Optional.empty() : Optional.of(leases.offset(from)));
+        }
+        var out = new Varints.Writer();
+        leases.write(out);
+        var read = new Leases();
+        read.read(new Varints.Reader(out.toBytes()), "");
+
+        assertEquals(model, deadlines(leases));
+        assertEquals(model, deadlines(read));
+        assertEquals(model.size(), read.count(State.OUT));
+    }
+
+    private static Map<Long, Long> deadlines(Leases leases) {
+        Map<Long, Long> all = new TreeMap<>();
+        for (int index = leases.first(); index != Leases.NONE; index = leases.after(index)) {
+            all.put(leases.offset(index), leases.deadline(index));
+        }
+        return all;
+    }
+}

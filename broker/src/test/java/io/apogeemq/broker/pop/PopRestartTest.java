@@ -1,0 +1,119 @@
+package io.apogeemq.broker.pop;
+
+import io.apogeemq.broker.BrokerFixture;
+import java.time.Duration;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.stream.IntStream;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import io.apogeemq.remoting.protocol.pop.PoppedMessage;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.store.crash.SimulatedDisk;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static io.apogeemq.broker.pop.Popper.awaitThat;
+import static io.apogeemq.broker.pop.Popper.bodies;
+import static io.apogeemq.remoting.code.ResponseCode.SUCCESS;
+/** What leases leave in the store, and what a broker makes of that. */
+class PopRestartTest {
+    @TempDir Path directory;
+
+    @Test
+    void leasesLocksAndModesOutlastARestartAndNoFileIsNeededBefore() throws IOException {
+        try (BrokerFixture broker = new BrokerFixture(directory)) {
+            Popper group = Popper.of(broker, "Kept", 1);
+            Popper orderly = new Popper(broker, "Orderly", "Kept");
+            group.send(0, "open", "acked", "expires", "new");
+            broker.restart();
+            assertEquals(List.of(), popFiles());
+            group.setMode("POP");
+            List<PoppedMessage> popped = group.pop("maxMsgNums", 3);
+            group.ackAll(List.of(popped.get(1)));
+            orderly.pop("order", true, "maxMsgNums", 1, "attemptId", "a");
+
+            broker.restart();
+
+            assertEquals(2, popFiles().size());
+            assertEquals(List.of(), orderly.pop("order", true));
+            assertEquals(List.of("open"), bodies(orderly.pop("order", true, "attemptId", "a")));
+            List<PoppedMessage> rest = group.pop();
+            assertEquals(List.of("new"), bodies(rest));
+            group.ackAll(List.of(popped.get(0), rest.get(0)));
+
+            broker.restartAfter(Duration.ofHours(2));
+
+            assertEquals(List.of("expires"), bodies(group.next()));
+            assertTrue(new String(group.admin(RequestCode.GET_ALL_MESSAGE_REQUEST_MODE).body(), StandardCharsets.UTF_8).contains("POP"));
+        }
+    }
+
+    /** As after the store was with a broker that knows no leases. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "{\"queues\":{\"Lost@LostGroup@0@0\":\"AgD/\",\"nonsense\":\"AA==\"}}"})
+    void withoutReadableLeasesAllComesAgainFromTheFirstOpenMessage(String content) throws IOException {
+        try (BrokerFixture broker = new BrokerFixture(directory)) {
+            Popper group = Popper.of(broker, "Lost", 1);
+            group.send(0, "acked", "open", "acked too");
+            List<PoppedMessage> popped = group.pop();
+            group.ackAll(List.of(popped.get(0), popped.get(2)));
+        }
+        for (Path file : popFiles()) {
+            Files.writeString(file, content);
+        }
+        try (BrokerFixture broker = new BrokerFixture(directory)) {
+            List<String> again = bodies(new Popper(broker, "LostGroup", "Lost").pop());
+
+            // Or they were found in the log.
+            assertTrue(again.equals(List.of("open", "acked too")) || (content.isEmpty() && again.isEmpty()), again::toString);
+        }
+    }
+
+    @Test
+    void oldMessagesAreReadOnTheColdThreadsAndANewGroupMaySkipThem() {
+        try (BrokerFixture broker = new BrokerFixture(directory, "accessMessageInMemoryMaxRatio=0")) {
+            Popper group = Popper.of(broker, "Old", 1);
+            group.send(0, "a", "b", "c");
+
+            List<PoppedMessage> popped = group.pop();
+            group.giveBack(popped.get(0));
+
+            assertEquals(List.of("a", "b", "c"), bodies(popped));
+            assertEquals(List.of("a"), bodies(group.pop()));
+            assertNotEquals("0", broker.status().get("apogee.coldReads"));
+            assertEquals(List.of("c"), bodies(new Popper(broker, "FromLast", "Old").pop("initMode", 1)));
+        }
+    }
+
+    @Test
+    void onAFullDiskMessagesComeAgainFromWhereTheyAre() {
+        SimulatedDisk disk = new SimulatedDisk(1);
+        try (BrokerFixture broker = new BrokerFixture(disk, directory, "mappedFileSizeCommitLog=128k", "maxMessageSize=4096", "diskSpaceReserve=0", "cleanFileForciblyEnable=false")) {
+            Popper group = Popper.of(broker, "Full", 1);
+            group.send(0, "a");
+            PoppedMessage first = group.pop().get(0);
+            disk.setFull(true);
+            for (int bytes : new int[] {4000, 1}) {
+                awaitThat(() -> IntStream.range(0, 100).anyMatch(i -> broker.send("Full", 0, "", new byte[bytes]).code() != SUCCESS));
+            }
+
+            group.fail(first);
+
+            awaitThat(() -> group.pop().stream().anyMatch(it -> it.message().reconsumeTimes() == 1 && it.message().body()[0] == 'a'));
+            disk.setFull(false);
+        }
+    }
+
+    private List<Path> popFiles() throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
+            return all.filter(it -> it.endsWith("popLeases.json") || it.endsWith("messageRequestMode.json")).toList();
+        }
+    }
+}
