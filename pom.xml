@@ -575,6 +575,7 @@
                 <crash.delayCuts>5000</crash.delayCuts>
                 <crash.clusters>10000</crash.clusters>
                 <copy.seeds>500</copy.seeds>
+                <pop.seeds>1000</pop.seeds>
                 <!-- Needs the server: distribution/bin/check-tools installs it. -->
                 <test.postgres>true</test.postgres>
                 <test.jvm.args>-Xmx512m -XX:+UseSerialGC</test.jvm.args>
@@ -593,6 +594,7 @@
                                 <crash.delayCuts>${crash.delayCuts}</crash.delayCuts>
                                 <crash.clusters>${crash.clusters}</crash.clusters>
                                 <copy.seeds>${copy.seeds}</copy.seeds>
+                                <pop.seeds>${pop.seeds}</pop.seeds>
                                 <test.postgres>${test.postgres}</test.postgres>
                             </systemPropertyVariables>
                         </configuration>

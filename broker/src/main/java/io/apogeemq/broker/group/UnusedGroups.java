@@ -1,5 +1,7 @@
 package io.apogeemq.broker.group;
 
+import java.util.stream.IntStream;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.stats.BrokerStats;
@@ -59,11 +61,21 @@ public final class UnusedGroups {
         }
     }
 
+    /** Whether it has the name of a POP retry topic of a group that exists. */
+    private boolean mayBePopped(String topic) {
+        int start = TopicName.RETRY_PREFIX.length();
+        return IntStream.range(start, topic.length())
+                .mapToObj(end -> topic.substring(start, end))
+                .anyMatch(group -> TopicMark.isPopRetryTopic(group, topic)
+                        && groups.findOrNull(group) != null
+                        && topics.find(TopicMark.poppedTopic(group, topic)).isPresent());
+    }
+
     private boolean isUnusedRetryTopic(TopicConfig topic) {
         String name = topic.topicName();
         if (!TopicName.isRetry(name)
                 || groups.findOrNull(GroupName.ofRetryOrDeadLetterTopic(name).orElseThrow())
-                        != null) {
+                        != null || mayBePopped(name)) {
             return false;
         }
         for (int queueId = 0; queueId < topic.readQueueNums(); queueId++) {

@@ -153,19 +153,31 @@ abstract class Poll implements Waiter {
 
     @Override
     public final void resume(Duration left) {
-        if (reply.connection().isOpen()) {
-            run(false);
-        } else {
+        if (!reply.connection().isOpen()) {
             abandon();
+            return;
         }
+        try {
+            reply.rights().requireConsuming(ask.group(), ask.topic()); // they may have been revoked during the wait
+        } catch (RuntimeException e) {
+            fail(e);
+            passOn();
+            return;
+        }
+        run(false);
     }
 
-    /** It may have been woken just before, for a message that the others have not heard of. */
+    
     @Override
     public final void abandon() {
         reply.fail(
                 ResponseCode.POLLING_TIMEOUT,
                 "the connection is closed"); // not sent, but completes the request
+        passOn();
+    }
+
+    /** It may have been woken for a message that the others have not heard of. */
+    private void passOn() {
         for (PopQueue queue : popped.knownQueues()) {
             if (ask.hasWork(queue, parts.store)) {
                 popped.offer(queue);

@@ -1,5 +1,7 @@
 package io.apogeemq.broker.pop;
 
+import io.apogeemq.common.group.ConsumeType;
+import io.apogeemq.broker.group.ConsumerGroup;
 import java.util.ArrayList;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.common.group.GroupName;
@@ -8,7 +10,6 @@ import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.broker.feature.RunsOn.IO;
-import static io.apogeemq.common.access.Action.SUB;
 import static io.apogeemq.common.access.Action.UPDATE;
 import static io.apogeemq.common.access.ResourceType.GROUP;
 import static io.apogeemq.remoting.code.RequestCode.ACK_MESSAGE;
@@ -58,16 +59,27 @@ import java.util.stream.Stream;
 
 /** Leases messages to consumers that pop. A slave only keeps the table. */
 public final class PopFeature {
-    private static final Permission BATCH_ACK =
+    private static final Permission RECEIPT =
             Permission.using(
-                    "Sub on each group",
+                    "Sub on the group, and Sub on the topic that was popped",
                     (request, rights) ->
-                            BatchAckBody.fromJson(request.bodyBytes())
-                                    .acks()
-                                    .forEach(
-                                            ack ->
-                                                    rights.requireGroup(
-                                                            ack.consumerGroup(), Rights.SUB)));
+                            requirePopping(rights, request.fields().stringOr("consumerGroup", ""), request.fields().stringOr("topic", "")));
+
+    private static final Permission RECEIPTS =
+            Permission.using(
+                    "Sub on each group, and Sub on each topic",
+                    (request, rights) ->
+                            BatchAckBody.fromJson(request.bodyBytes()).acks().forEach(it -> requirePopping(rights, it.consumerGroup(), it.topic())));
+
+    private static final Permission SET_MODE =
+            Permission.changing(
+                    "Update on the group",
+                    (request, rights) -> {
+                        RequestMode mode = RequestMode.fromJson(request.bodyBytes());
+                        rights.note("topic", mode.topic());
+                        rights.note("mode", mode.mode().name());
+                        rights.requireGroup(mode.consumerGroup(), List.of(UPDATE));
+                    });
 
     /** A group counts as popping for so long after its last pop. */
     private static final long ACTIVE_MILLIS = Duration.ofMinutes(2).toMillis();
@@ -117,7 +129,7 @@ public final class PopFeature {
                 before.isPresent()
                         ? before.get().table
                         : journal.open(new LeaseTable(journal, needs.offsets.table()));
-        retries = new PopRetryTopics(host.store(), topics, needs.groups.configs(), offsets);
+        retries = new PopRetryTopics(topics, needs.groups.configs(), offsets);
         if (before.isEmpty()) {
             topics.addDependent(retries);
         }
@@ -137,15 +149,13 @@ public final class PopFeature {
         host.serve(POP_MESSAGE, serving.map(Serving::pops), Permission.consuming(), IO, MASTER);
         host.serve(
                 ACK_MESSAGE,
-                receipts::acknowledge,
-                Permission.group("consumerGroup", SUB),
+                receipts::acknowledge, RECEIPT,
                 IO,
                 MASTER);
-        host.serve(BATCH_ACK_MESSAGE, receipts::acknowledgeAll, BATCH_ACK, IO, MASTER);
+        host.serve(BATCH_ACK_MESSAGE, receipts::acknowledgeAll, RECEIPTS, IO, MASTER);
         host.serve(
                 CHANGE_MESSAGE_INVISIBLETIME,
-                receipts::change,
-                Permission.group("consumerGroup", SUB),
+                receipts::change, RECEIPT,
                 IO,
                 MASTER);
         host.serve(
@@ -160,7 +170,7 @@ public final class PopFeature {
                 Permission.consuming(),
                 IO,
                 MASTER);
-        host.serve(SET_MESSAGE_REQUEST_MODE, setMode, Permission.cluster(UPDATE), ADMIN, MASTER);
+        host.serve(SET_MESSAGE_REQUEST_MODE, setMode, SET_MODE, ADMIN, MASTER);
         host.serve(
                 GET_ALL_MESSAGE_REQUEST_MODE,
                 this::showModes,
@@ -204,6 +214,11 @@ public final class PopFeature {
                 new PopProcessor(
                         host, parts, keeper, needs.acks.get().withinClientPatience(), stats);
         return new Serving(gate, redelivery, pops, new NotificationProcessor(parts));
+    }
+
+    /** Leases are found by these same two names, so a receipt reaches no others. */
+    private static void requirePopping(Rights rights, String group, String namedTopic) {
+        rights.requireConsuming(group, TopicMark.poppedTopic(group, namedTopic));
     }
 
     private void showModes(RemotingCommand request, Reply reply) {
@@ -279,6 +294,8 @@ public final class PopFeature {
     }
 
     private boolean pullsRetries(String group) {
-        return consumers.find(group).subscriptionOrNull(GroupName.retryTopic(group)) != null;
+        ConsumerGroup members = consumers.find(group);
+        return members.subscriptionOrNull(GroupName.retryTopic(group)) != null
+                && members.consumeType() != ConsumeType.CONSUME_POP; // those pop whatever the mode
     }
 }

@@ -8,7 +8,6 @@ import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
-import io.apogeemq.store.MessageReads;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -19,14 +18,14 @@ import java.util.stream.Stream;
  * <p>Threads: safe for any thread; does not block.
  */
 final class PopRetryTopics implements TopicDependent {
-    private final MessageReads store;
+    
     private final TopicConfigs topics;
     private final GroupConfigs groups;
     private final ConsumerOffsets offsets;
 
     PopRetryTopics(
-            MessageReads store, TopicConfigs topics, GroupConfigs groups, ConsumerOffsets offsets) {
-        this.store = store;
+            TopicConfigs topics, GroupConfigs groups, ConsumerOffsets offsets) {
+        
         this.topics = topics;
         this.groups = groups;
         this.offsets = offsets;
@@ -35,10 +34,7 @@ final class PopRetryTopics implements TopicDependent {
     /** The broker writes to the first queue only; administrators may add more. */
     int queuesToRead(String retryTopic) {
         TopicConfig config = topics.find(retryTopic).orElse(null);
-        if (config == null) {
-            return store.hasQueue(retryTopic, 0) ? 1 : 0;
-        }
-        return config.isReadable() ? config.readQueueNums() : 0;
+        return config != null && config.isReadable() ? config.readQueueNums() : 0;
     }
 
     /** Whether a group may read and write a retry topic with the older name. */

@@ -91,7 +91,7 @@ final class PopTopic {
         return IntStream.range(0, MARKS).mapToObj(queues::get).flatMap(Stream::of).toList();
     }
 
-    /** The queues of the retry topics that have, or had, messages. Hot: usually there are none. */
+    /** The queues of its retry topics. Hot: usually there are none. */
     List<PopQueue> retryQueues() {
         int v1 = all.retries().queuesToRead(storedTopic(TopicMark.RETRY_V1));
         int v2 = all.retries().queuesToRead(storedTopic(TopicMark.RETRY_V2));

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.retry;
 
+import io.apogeemq.remoting.protocol.pop.TopicMark;
 import static io.apogeemq.common.access.Action.SUB;
 
 import io.apogeemq.broker.config.LiveConfig;
@@ -137,7 +138,7 @@ public final class SendBackProcessor implements RequestProcessor {
         }
         try (MappedSlice slice = found.get()) {
             SourceRecord message = SourceRecord.of(slice);
-            reply.rights().requireStored(message.topic(), Rights.SUB);
+            reply.rights().requireStored(consumedTopic(asked.group(), message), Rights.SUB);
             requireRightMessage(message, asked);
             boolean isDead =
                     rules.isDead(
@@ -160,9 +161,7 @@ public final class SendBackProcessor implements RequestProcessor {
                     append(
                             retry.orElseGet(
                                     () ->
-                                            Returns.deadLetter(
-                                                    message,
-                                                    Returns.originTopic(message),
+                                            Returns.deadLetter(message, originTopic(asked.group(), message),
                                                     target.topicName())),
                             mayBlock);
             count(asked.group(), message, receipt.recordBytes(), retry.isEmpty());
@@ -170,8 +169,20 @@ public final class SendBackProcessor implements RequestProcessor {
         }
     }
 
+    /** The topic of the message, or the one that the group has popped it from as a retry. */
+    private String consumedTopic(String group, SourceRecord message) {
+        boolean hasOffset = offsets.committed(group, message.topic(), message.queueId()) != ConsumerOffsets.NO_OFFSET;
+        return hasOffset ? TopicMark.poppedTopic(group, message.topic()) : message.topic();
+    }
+
+    /** RocketMQ's retries of popped messages don't name their origin. */
+    private String originTopic(String group, SourceRecord message) {
+        String consumed = consumedTopic(group, message);
+        return consumed.equals(message.topic()) ? Returns.originTopic(message) : consumed;
+    }
+
     private void count(String group, SourceRecord message, int recordBytes, boolean isDead) {
-        String origin = Returns.originTopic(message);
+        String origin = originTopic(group, message);
         String topic = topics.find(origin).isPresent() ? origin : message.topic();
         stats.sentBack(group, topic, recordBytes);
         if (isDead) {

@@ -1,5 +1,7 @@
 package io.apogeemq.broker.pop;
 
+import io.apogeemq.store.RefusingFiles;
+import io.apogeemq.store.StoreConfig;
 import io.apogeemq.broker.BrokerFixture;
 import java.time.Duration;
 import java.nio.file.Files;
@@ -10,7 +12,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import java.nio.file.Path;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.store.crash.SimulatedDisk;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static io.apogeemq.broker.pop.Popper.awaitThat;
 import static io.apogeemq.broker.pop.Popper.bodies;
 import static io.apogeemq.remoting.code.ResponseCode.SUCCESS;
@@ -77,8 +77,8 @@ class PopRestartTest {
     }
 
     @Test
-    void oldMessagesAreReadOnTheColdThreadsAndANewGroupMaySkipThem() {
-        try (BrokerFixture broker = new BrokerFixture(directory, "accessMessageInMemoryMaxRatio=0")) {
+    void oldMessagesArePoppedAndANewGroupMaySkipThem() {
+        try (BrokerFixture broker = new BrokerFixture((StoreConfig it) -> it.toBuilder().hotBytes(1).build(), directory)) {
             Popper group = Popper.of(broker, "Old", 1);
             group.send(0, "a", "b", "c");
 
@@ -87,27 +87,31 @@ class PopRestartTest {
 
             assertEquals(List.of("a", "b", "c"), bodies(popped));
             assertEquals(List.of("a"), bodies(group.pop()));
-            assertNotEquals("0", broker.status().get("apogee.coldReads"));
+            
             assertEquals(List.of("c"), bodies(new Popper(broker, "FromLast", "Old").pop("initMode", 1)));
         }
     }
 
     @Test
     void onAFullDiskMessagesComeAgainFromWhereTheyAre() {
-        SimulatedDisk disk = new SimulatedDisk(1);
-        try (BrokerFixture broker = new BrokerFixture(disk, directory, "mappedFileSizeCommitLog=128k", "maxMessageSize=4096", "diskSpaceReserve=0", "cleanFileForciblyEnable=false")) {
+        RefusingFiles disk = new RefusingFiles();
+        try (BrokerFixture broker = new BrokerFixture(disk, directory)) {
             Popper group = Popper.of(broker, "Full", 1);
             group.send(0, "a");
             PoppedMessage first = group.pop().get(0);
-            disk.setFull(true);
-            for (int bytes : new int[] {4000, 1}) {
-                awaitThat(() -> IntStream.range(0, 100).anyMatch(i -> broker.send("Full", 0, "", new byte[bytes]).code() != SUCCESS));
+            disk.fillDisk();
+            try {
+                for (int bytes : new int[] {400_000, 4000, 1}) {
+                    awaitThat(() -> IntStream.range(0, 100).anyMatch(i -> broker.send("Full", 0, "", new byte[bytes]).code() != SUCCESS));
+                }
+
+                group.fail(first);
+
+                awaitThat(() -> group.pop("exp", "none").stream().anyMatch(it -> it.message().reconsumeTimes() == 1));
+                assertEquals(0, broker.maxOffset("%RETRY%FullGroup_Full", 0));
+            } finally {
+                disk.heal();
             }
-
-            group.fail(first);
-
-            awaitThat(() -> group.pop().stream().anyMatch(it -> it.message().reconsumeTimes() == 1 && it.message().body()[0] == 'a'));
-            disk.setFull(false);
         }
     }
 

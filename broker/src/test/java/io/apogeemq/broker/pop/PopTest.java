@@ -172,6 +172,18 @@ class PopTest {
     }
 
     @Test
+    void aConsumerCanSendARetryToTheDeadLettersItself() {
+        Popper group = Popper.of(broker, "GivenUp", 1);
+        group.send(0, "bad");
+        group.fail(group.pop().get(0));
+        MessageExt retry = group.next().get(0).message();
+
+        group.admin(RequestCode.CONSUMER_SEND_MSG_BACK, "group", group.group(), "offset", retry.physicalOffset(), "delayLevel", -1);
+
+        assertEquals(Optional.of("GivenUp"), broker.pullStored("%DLQ%GivenUpGroup", 0, 0).messages().get(0).property("RETRY_TOPIC"));
+    }
+
+    @Test
     void bothNamesOfRetryTopicsAreRead() {
         Popper group = Popper.of(broker, "Names", 1);
         group.send(0, "old", "new");

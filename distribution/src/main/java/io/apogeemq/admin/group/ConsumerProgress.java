@@ -1,5 +1,9 @@
 package io.apogeemq.admin.group;
 
+import java.util.HashSet;
+import java.util.Set;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
@@ -125,6 +129,15 @@ public final class ConsumerProgress {
                 call.warn("group '" + group + "' skipped: " + e.getMessage());
             }
         }
+        // Groups are found by their retry topics, and one that pops has more of them.
+        Set<String> ofPops = new HashSet<>();
+        for (GroupOverview.Row row : rows) {
+            row.report().topics().stream()
+                    .map(TopicLag::topic)
+                    .filter(topic -> TopicMark.isPopRetryTopic(row.group(), topic))
+                    .forEach(ofPops::add);
+        }
+        rows.removeIf(row -> ofPops.contains(GroupName.retryTopic(row.group())));
         GroupOverview overview = new GroupOverview(rows);
         call.answer(overview, overview::print);
     }

@@ -51,7 +51,8 @@ record GroupOverview(List<Row> rows) implements JsonBody {
                     group,
                     members.connectionSet().size(),
                     VersionText.of(version),
-                    text(members.consumeType()),
+                    // Apache's push consumer does not tell that it pops.
+                    report.topics().stream().anyMatch(TopicLag::isPopping) ? "POP" : text(members.consumeType()),
                     members.messageModel().name(),
                     report,
                     hasRetries);
