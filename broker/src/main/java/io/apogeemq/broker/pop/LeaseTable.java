@@ -1,5 +1,6 @@
 package io.apogeemq.broker.pop;
 
+import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.OffsetRow;
 import io.apogeemq.broker.offset.OffsetTable;
 import io.apogeemq.broker.state.StateEntry;
@@ -120,11 +121,11 @@ final class LeaseTable implements StateTable {
                 continue;
             }
             var entry = new StateEntry(NAME, key(queue), row.get().bytes());
-            if (!entry.isRemoval()) {
-                var cell = new OffsetRow.Cell(queue.queueId(), row.get().committed(), false);
-                committed.add(new OffsetRow(queue.topic(), queue.owner().group(), List.of(cell)));
-            } else if (!rows.containsKey(entry.key())) {
+            if (entry.isRemoval() && !rows.containsKey(entry.key())) {
                 continue; // popped and acknowledged between two records
+            }
+            if (row.get().committed().offset() != ConsumerOffsets.NO_OFFSET) {
+                committed.add(new OffsetRow(queue.topic(), queue.owner().group(), List.of(row.get().committed())));
             }
             entries.add(entry);
             changed.add(queue);

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.pop;
 
+import io.apogeemq.broker.offset.OffsetRow;
 import io.apogeemq.broker.offset.CommitResult;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.pop.Leases.Grant;
@@ -50,7 +51,7 @@ final class PopQueue {
 
     /** The queue for the journal: no bytes if the committed offset tells all. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Row(long committed, byte[] bytes) {}
+    record Row(OffsetRow.Cell committed, byte[] bytes) {}
 
     private final PopTopic owner;
     private final TopicMark mark;
@@ -340,6 +341,7 @@ final class PopQueue {
         if (next(false) < 0 || next >= end || leases.size() >= max) {
             return;
         }
+        offsets.commit(owner.group(), topic, queueId, committed); // follows a reset
         var grant = new Grant(0, 0, false, "", null);
         for (next = Math.max(next, begin); next < end && leases.size() < max; next++) {
             leases.setState(leases.add(next, grant), State.READY);
@@ -432,8 +434,9 @@ final class PopQueue {
             return Optional.empty();
         }
         isChanged = false;
+        var cell = new OffsetRow.Cell(queueId, committed, offsets.isResetPending(owner.group(), topic, queueId));
         if (leases.size() == 0) {
-            return Optional.of(new Row(committed, new byte[0]));
+            return Optional.of(new Row(cell, new byte[0]));
         }
         var out =
                 new Varints.Writer()
@@ -442,7 +445,7 @@ final class PopQueue {
                         .put(next)
                         .put(leases.grant(leases.first()).attemptId());
         leases.write(out);
-        return Optional.of(new Row(committed, out.toBytes()));
+        return Optional.of(new Row(cell, out.toBytes()));
     }
 
     /** The last change did not reach the journal. */
