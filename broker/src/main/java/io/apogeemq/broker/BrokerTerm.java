@@ -181,7 +181,10 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             groups,
                             offsets,
                             delays,
-                            pulls, pops, acks, this::nameServers,
+                            pulls,
+                            pops,
+                            acks,
+                            this::nameServers,
                             before.map(it -> it.copyJobs));
             growth =
                     new GrowthFeature(
@@ -238,7 +241,9 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                                     delays,
                                     transactions,
                                     flow,
-                                    pulls, pops, follower,
+                                    pulls,
+                                    pops,
+                                    follower,
                                     registration));
         } catch (RuntimeException | Error e) {
             host.close();

@@ -10,7 +10,12 @@ import java.util.List;
  * @param hasPops whether groups pop beside the one that pulls
  */
 record Layout(
-        Kind kind, int brokers, int minCopies, boolean isSyncFlush, boolean hasStorageFaults, boolean hasPops) {
+        Kind kind,
+        int brokers,
+        int minCopies,
+        boolean isSyncFlush,
+        boolean hasStorageFaults,
+        boolean hasPops) {
     /** How masters are chosen, and what they wait for. */
     enum Kind {
         ELECTED,
@@ -28,7 +33,8 @@ record Layout(
             case 2 -> new Layout(Kind.ASYNC_MASTER, 2, 1, isSyncFlush, storage, pops);
             case 3 -> new Layout(Kind.ELECTED_UNCLEANLY, 2, 1, isSyncFlush, storage, pops);
             case 4 -> new Layout(Kind.ELECTED, 2, 1, isSyncFlush, storage, pops);
-            default -> new Layout(Kind.ELECTED, 3, time.oneIn(2) ? 1 : 2, isSyncFlush, storage, pops);
+            default ->
+                    new Layout(Kind.ELECTED, 3, time.oneIn(2) ? 1 : 2, isSyncFlush, storage, pops);
         };
     }
 

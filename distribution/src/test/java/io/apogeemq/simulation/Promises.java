@@ -59,7 +59,9 @@ final class Promises {
 
     /** How often a broker has started or was elected, at least. */
     int terms() {
-        return brokers.stream().mapToInt(BrokerHost::starts).sum() - brokers.size() + Math.max(epoch, promotions);
+        return brokers.stream().mapToInt(BrokerHost::starts).sum()
+                - brokers.size()
+                + Math.max(epoch, promotions);
     }
 
     List<BrokerHost> keepers() {

@@ -56,7 +56,9 @@ final class Scenario {
         this.reader = new Reader(time, network, brokers, promises);
         this.poppers =
                 layout.hasPops()
-                        ? List.of(new Poppers(time, network, promises, false), new Poppers(time, network, promises, true))
+                        ? List.of(
+                                new Poppers(time, network, promises, false),
+                                new Poppers(time, network, promises, true))
                         : List.of();
     }
 

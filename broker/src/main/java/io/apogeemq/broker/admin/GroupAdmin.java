@@ -1,8 +1,6 @@
 package io.apogeemq.broker.admin;
 
 import static io.apogeemq.common.access.Action.CREATE;
-import java.util.ArrayList;
-import java.util.function.Function;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.group.GroupConfigs;
@@ -25,11 +23,13 @@ import io.apogeemq.remoting.protocol.group.SubscriptionGroupList;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,7 +68,10 @@ public final class GroupAdmin {
     private final Function<DeleteSubscriptionGroupRequestHeader, List<StateEntry>> deletedWith;
 
     /** @param deletedWith entries of other tables for a group that is deleted */
-    public GroupAdmin(GroupConfigs groups, Confirmations confirmations, BrokerStats stats,
+    public GroupAdmin(
+            GroupConfigs groups,
+            Confirmations confirmations,
+            BrokerStats stats,
             Function<DeleteSubscriptionGroupRequestHeader, List<StateEntry>> deletedWith) {
         this.deletedWith = requireNonNull(deletedWith, "deletedWith");
         this.groups = requireNonNull(groups, "groups");

@@ -1,6 +1,5 @@
 package io.apogeemq.broker.admin;
 
-import io.apogeemq.broker.pop.PopFeature;
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
@@ -35,6 +34,7 @@ import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.offset.OffsetReset;
+import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.pull.PullFeature;
 import io.apogeemq.broker.query.ViewMessageProcessor;
 import io.apogeemq.broker.state.StateFeature;
@@ -51,12 +51,18 @@ public final class GroupAdminFeature {
             TopicFeature topics,
             GroupFeature groups,
             OffsetFeature offsets,
-            PullFeature pulls, PopFeature pops,
+            PullFeature pulls,
+            PopFeature pops,
             StatsFeature stats) {
         MessageStore store = host.store();
         ConsumerGroups consumers = groups.consumers();
 
-        var admin = new GroupAdmin(groups.configs(), state.confirmations(), stats.counters(), it -> pops.entriesForDeletedGroup(it.groupName(), it.cleanOffset()));
+        var admin =
+                new GroupAdmin(
+                        groups.configs(),
+                        state.confirmations(),
+                        stats.counters(),
+                        it -> pops.entriesForDeletedGroup(it.groupName(), it.cleanOffset()));
         host.serve(
                 UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,
                 admin::createOrUpdate,

@@ -1,6 +1,5 @@
 package io.apogeemq.broker.copyjob;
 
-import io.apogeemq.broker.pop.PopFeature;
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.remoting.code.RequestCode.COPY_JOB;
@@ -17,6 +16,7 @@ import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
+import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.pull.PullFeature;
 import io.apogeemq.broker.redrive.DeadLetterSelection;
 import io.apogeemq.broker.redrive.RedriveFeature;
@@ -44,7 +44,8 @@ public final class CopyJobFeature {
             GroupFeature groups,
             OffsetFeature offsets,
             DelayFeature delays,
-            PullFeature pulls, PopFeature pops,
+            PullFeature pulls,
+            PopFeature pops,
             Supplier<AckPolicy> acks,
             Supplier<List<String>> nameServers,
             Optional<CopyJobFeature> before) {
@@ -69,7 +70,8 @@ public final class CopyJobFeature {
                                         holds.oldestNeeded(store)),
                         () -> {});
 
-        var targets = new RedriveTargets(topics.configs(), topics.system(), pops::retryTopicForRedrive);
+        var targets =
+                new RedriveTargets(topics.configs(), topics.system(), pops::retryTopicForRedrive);
         Optional<CopyEngine> engine =
                 host.onMaster(() -> engine(host, state, topics, delays, targets, nameServers));
         new RedriveFeature(host, engine, targets, acks);

@@ -1,7 +1,5 @@
 package io.apogeemq.broker.group;
 
-import java.util.stream.IntStream;
-import io.apogeemq.remoting.protocol.pop.TopicMark;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.stats.BrokerStats;
@@ -9,7 +7,9 @@ import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Removes unused groups and topics that clients created: groups without members and offsets, and
@@ -66,16 +66,19 @@ public final class UnusedGroups {
         int start = TopicName.RETRY_PREFIX.length();
         return IntStream.range(start, topic.length())
                 .mapToObj(end -> topic.substring(start, end))
-                .anyMatch(group -> TopicMark.isPopRetryTopic(group, topic)
-                        && groups.findOrNull(group) != null
-                        && topics.find(TopicMark.poppedTopic(group, topic)).isPresent());
+                .anyMatch(
+                        group ->
+                                TopicMark.isPopRetryTopic(group, topic)
+                                        && groups.findOrNull(group) != null
+                                        && topics.find(TopicMark.poppedTopic(group, topic))
+                                                .isPresent());
     }
 
     private boolean isUnusedRetryTopic(TopicConfig topic) {
         String name = topic.topicName();
         if (!TopicName.isRetry(name)
-                || groups.findOrNull(GroupName.ofRetryOrDeadLetterTopic(name).orElseThrow())
-                        != null || mayBePopped(name)) {
+                || groups.findOrNull(GroupName.ofRetryOrDeadLetterTopic(name).orElseThrow()) != null
+                || mayBePopped(name)) {
             return false;
         }
         for (int queueId = 0; queueId < topic.readQueueNums(); queueId++) {

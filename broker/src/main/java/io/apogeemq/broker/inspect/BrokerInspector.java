@@ -127,7 +127,8 @@ final class BrokerInspector {
                 List.of(),
                 row.isPaused(),
                 row.isBroadcasting(),
-                row.isFiltered(), row.isPopping());
+                row.isFiltered(),
+                row.isPopping());
     }
 
     private List<Arrivals> givenUp() {

@@ -1,6 +1,5 @@
 package io.apogeemq.broker.inspect;
 
-import io.apogeemq.broker.pop.PopFeature;
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.common.access.Action.GET;
@@ -13,6 +12,7 @@ import io.apogeemq.broker.flow.FlowFeature;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.lag.LagFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
+import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.remoting.access.Permission;
@@ -31,7 +31,8 @@ public final class InspectFeature {
             OffsetFeature offsets,
             StatsFeature stats,
             FlowFeature flow,
-            PopFeature pops, LagFeature lag) {
+            PopFeature pops,
+            LagFeature lag) {
         var stalls = new StallWatch(host, topics.configs(), groups, offsets.committed(), pops);
         var growth = new LogGrowth(host.store().offsets().max());
         host.every(StallWatch.INTERVAL, "stalls", stalls::sampleAll, host.admin());

@@ -1,12 +1,12 @@
 package io.apogeemq.broker.inspect;
 
-import io.apogeemq.broker.pop.PopFeature;
-import io.apogeemq.broker.pop.PopStanding;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.QueueStanding;
+import io.apogeemq.broker.pop.PopFeature;
+import io.apogeemq.broker.pop.PopStanding;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.group.ConsumeType;
@@ -53,7 +53,11 @@ final class StallWatch {
     private final ConcurrentMap<String, Watched> byGroup = new ConcurrentHashMap<>();
 
     StallWatch(
-            FeatureHost host, TopicConfigs topics, GroupFeature groups, ConsumerOffsets offsets, PopFeature pops) {
+            FeatureHost host,
+            TopicConfigs topics,
+            GroupFeature groups,
+            ConsumerOffsets offsets,
+            PopFeature pops) {
         this.pops = pops;
         this.store = host.store();
         this.clock = host.clock();
@@ -108,11 +112,15 @@ final class StallWatch {
                 // A pull consumer without offsets here may keep them elsewhere.
                 boolean commits =
                         at.hasOffset() || group.consumeType() == ConsumeType.CONSUME_PASSIVELY;
-                long front = pops.standing(group.name(), topic, queueId).map(PopStanding::next).orElse(at.next());
+                long front =
+                        pops.standing(group.name(), topic, queueId)
+                                .map(PopStanding::next)
+                                .orElse(at.next());
                 if (commits && front < at.end()) {
                     var queue = new QueueKey(topic, queueId);
                     Since since = before.queues.get(queue);
-                    boolean hasMoved = since == null || since.queueOffset != at.next() || since.front != front;
+                    boolean hasMoved =
+                            since == null || since.queueOffset != at.next() || since.front != front;
                     queues.put(queue, hasMoved ? new Since(at.next(), front, now) : since);
                 }
             }

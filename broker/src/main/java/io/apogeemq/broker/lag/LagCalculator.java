@@ -1,8 +1,5 @@
 package io.apogeemq.broker.lag;
 
-import io.apogeemq.broker.pop.PopFeature;
-import io.apogeemq.broker.pop.PopStanding;
-import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.delay.WaitingRetries;
@@ -12,6 +9,8 @@ import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.QueueStanding;
+import io.apogeemq.broker.pop.PopFeature;
+import io.apogeemq.broker.pop.PopStanding;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicConfig;
@@ -21,6 +20,7 @@ import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.lag.Lag;
 import io.apogeemq.remoting.protocol.lag.QueueLag;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.retention.RetentionTask;
 import java.io.IOException;
@@ -53,7 +53,8 @@ final class LagCalculator {
      *
      * @param taken behind the last pull or pop
      */
-    private record Open(long ready, long inFlight, long putOff, long oldest, long firstReady, long taken) {}
+    private record Open(
+            long ready, long inFlight, long putOff, long oldest, long firstReady, long taken) {}
 
     private final FeatureHost host;
     private final MessageStore store;
@@ -72,7 +73,8 @@ final class LagCalculator {
             GroupConfigs groups,
             ConsumerGroups consumers,
             ConsumerOffsets offsets,
-            PopFeature pops, Optional<WaitingRetries> retries) {
+            PopFeature pops,
+            Optional<WaitingRetries> retries) {
         this.pops = pops;
         this.host = host;
         this.store = host.store();
@@ -108,8 +110,12 @@ final class LagCalculator {
         Open open = open(at, group, topic, queueId, isOnline);
         var progress =
                 new QueueProgress(
-                        at.end(), at.next(), Math.max(0, store.storeTimestamp(topic, queueId, at.next() - 1)), open.taken);
-        OptionalLong age = open.oldest == at.end() ? OptionalLong.of(0) : age(topic, queueId, open.oldest);
+                        at.end(),
+                        at.next(),
+                        Math.max(0, store.storeTimestamp(topic, queueId, at.next() - 1)),
+                        open.taken);
+        OptionalLong age =
+                open.oldest == at.end() ? OptionalLong.of(0) : age(topic, queueId, open.oldest);
         return new QueueLag(
                 queueId,
                 progress,
@@ -128,20 +134,36 @@ final class LagCalculator {
         PopStanding leases = pops.standing(group, topic, queueId).orElse(null);
         long pulled = Math.max(at.next(), at.within(offsets.pulled(group, topic, queueId)));
         if (leases == null) {
-            long inFlight = isOnline ? pulled - at.next() : 0; // what a group without members has pulled comes again
-            return new Open(at.end() - at.next() - inFlight, inFlight, 0, at.next(), at.next() + inFlight, pulled);
+            long inFlight =
+                    isOnline
+                            ? pulled - at.next()
+                            : 0; // what a group without members has pulled comes again
+            return new Open(
+                    at.end() - at.next() - inFlight,
+                    inFlight,
+                    0,
+                    at.next(),
+                    at.next() + inFlight,
+                    pulled);
         }
         long next = at.within(leases.next());
         long oldest = Math.min(at.next(), at.within(leases.oldest()));
         return new Open(
-                at.end() - next + leases.returned(), leases.inFlight(), leases.putOff(), oldest,
-                leases.returned() > 0 ? oldest : next, next);
+                at.end() - next + leases.returned(),
+                leases.inFlight(),
+                leases.putOff(),
+                oldest,
+                leases.returned() > 0 ? oldest : next,
+                next);
     }
 
     private long putOff(String group, TopicConfig topic) {
         long sum = 0;
         for (int queueId = 0; queueId < topic.readQueueNums(); queueId++) {
-            sum += pops.standing(group, topic.topicName(), queueId).map(PopStanding::putOff).orElse(0);
+            sum +=
+                    pops.standing(group, topic.topicName(), queueId)
+                            .map(PopStanding::putOff)
+                            .orElse(0);
         }
         return sum;
     }
@@ -199,7 +221,10 @@ final class LagCalculator {
             Open open = open(at, group, topic, queueId, isOnline);
             long age = open.oldest < at.end() ? age(topic, queueId, open.oldest).orElse(0) : 0;
             if (open.firstReady < at.end()) {
-                long readyAge = open.firstReady == open.oldest ? age : age(topic, queueId, open.firstReady).orElse(0);
+                long readyAge =
+                        open.firstReady == open.oldest
+                                ? age
+                                : age(topic, queueId, open.firstReady).orElse(0);
                 oldestReady = Math.max(oldestReady, readyAge);
             }
             oldest = Math.max(oldest, age);
@@ -216,7 +241,9 @@ final class LagCalculator {
                 group,
                 topic,
                 ready,
-                inFlight, waiting + putOff, lost,
+                inFlight,
+                waiting + putOff,
+                lost,
                 unreadable,
                 oldest,
                 oldestReady,
@@ -268,7 +295,9 @@ final class LagCalculator {
             var at = QueueStanding.of(offsets, store, group, topic.topicName(), queueId);
             // Not next(): what retention deletes is no progress. Nor is a group's first offset.
             Optional<PopStanding> leases = pops.standing(group, topic.topicName(), queueId);
-            committed += leases.map(it -> it.next() - it.inFlight() - it.putOff() - it.returned()).orElse(at.committed());
+            committed +=
+                    leases.map(it -> it.next() - it.inFlight() - it.putOff() - it.returned())
+                            .orElse(at.committed());
             end += at.end();
             epoch += offsets.resets(group, topic.topicName(), queueId) + (at.hasOffset() ? 1 : 0);
         }
@@ -309,7 +338,8 @@ final class LagCalculator {
                     queues,
                     isPaused,
                     members.isBroadcasting(),
-                    isFilter(members.subscriptionOrNull(name)), pops.isPopping(group, name));
+                    isFilter(members.subscriptionOrNull(name)),
+                    pops.isPopping(group, name));
         }
 
         private OptionalLong waitingRetries(String group, TopicConfig config) {

@@ -1,6 +1,5 @@
 package io.apogeemq.broker.lag;
 
-import io.apogeemq.broker.pop.PopFeature;
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.common.access.Action.GET;
@@ -16,6 +15,7 @@ import io.apogeemq.broker.delay.WaitingRetries;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
+import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.topic.TopicConfig;
@@ -54,7 +54,8 @@ public final class LagFeature {
             GroupFeature groups,
             OffsetFeature offsets,
             StatsFeature stats,
-            DelayFeature delays, PopFeature pops) {
+            DelayFeature delays,
+            PopFeature pops) {
         Optional<WaitingRetries> retries =
                 host.onMaster(
                         () -> new WaitingRetries(host.store(), delays.deliveries(), host.clock()));
@@ -66,7 +67,9 @@ public final class LagFeature {
                         topics.configs(),
                         groups.configs(),
                         groups.consumers(),
-                        offsets.committed(), pops, retries);
+                        offsets.committed(),
+                        pops,
+                        retries);
         host.every(Pace.SAMPLE_INTERVAL, "pace", calculator::samplePaces, host.admin());
 
         var requests =

@@ -99,8 +99,16 @@ enum Metric {
             "Requests that wait: send for the disk, slaves or a quota, pull and admin for a thread."),
     PARKED_PULLS("apogee_parked_pulls", GAUGE, "", "Pulls and pops that wait for a message."),
     POP_LEASES("apogee_pop_leases", GAUGE, "", "Messages that are popped and not acknowledged."),
-    POP_EXPIRED("apogee_pop_leases_expired_total", COUNTER, "", "Popped messages whose invisible time has ended without an acknowledgement."),
-    POP_AT_LIMIT("apogee_pop_at_limit_total", COUNTER, "", "Times that a pop had to wait for maxPopLeasesPerGroup or maxPopLeases."),
+    POP_EXPIRED(
+            "apogee_pop_leases_expired_total",
+            COUNTER,
+            "",
+            "Popped messages whose invisible time has ended without an acknowledgement."),
+    POP_AT_LIMIT(
+            "apogee_pop_at_limit_total",
+            COUNTER,
+            "",
+            "Times that a pop had to wait for maxPopLeasesPerGroup or maxPopLeases."),
 
     STORAGE_SIZE("rocketmq_storage_size_bytes", GAUGE, Keys.STORE, "Bytes in the log."),
     FLUSH_BEHIND(

@@ -1,6 +1,5 @@
 package io.apogeemq.broker.metrics;
 
-import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.config.MetricsKeys;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
@@ -8,6 +7,7 @@ import io.apogeemq.broker.flow.FlowFeature;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.lag.Backlog;
 import io.apogeemq.broker.lag.LagFeature;
+import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.pull.PullFeature;
 import io.apogeemq.broker.registration.RegistrationFeature;
 import io.apogeemq.broker.replication.FollowerFeature;
@@ -36,7 +36,8 @@ public final class MetricsFeature {
             DelayFeature delays,
             TransactionFeature transactions,
             FlowFeature flow,
-            PullFeature pulls, PopFeature pops,
+            PullFeature pulls,
+            PopFeature pops,
             FollowerFeature follower,
             RegistrationFeature registration) {}
 

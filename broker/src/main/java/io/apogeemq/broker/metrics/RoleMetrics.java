@@ -1,8 +1,8 @@
 package io.apogeemq.broker.metrics;
 
-import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.config.MetricsKeys;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import java.util.HashSet;
 import java.util.Set;

@@ -125,7 +125,11 @@ final class LeaseTable implements StateTable {
                 continue; // popped and acknowledged between two records
             }
             if (row.get().committed().offset() != ConsumerOffsets.NO_OFFSET) {
-                committed.add(new OffsetRow(queue.topic(), queue.owner().group(), List.of(row.get().committed())));
+                committed.add(
+                        new OffsetRow(
+                                queue.topic(),
+                                queue.owner().group(),
+                                List.of(row.get().committed())));
             }
             entries.add(entry);
             changed.add(queue);

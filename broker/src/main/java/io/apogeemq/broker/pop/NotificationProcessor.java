@@ -76,8 +76,12 @@ final class NotificationProcessor {
             if (!ask.hasWork(topic, queues, parts.store())) {
                 await(null, false, mayBlock);
             } else if (parts.gate().room(topic) == 0
-                    && topic.knownQueues().stream().noneMatch(it -> it.hasReturned(ask.isOrderly(), ask.attemptId()))) {
-                await(parts.gate().atLimit(topic), true, mayBlock); // or its client would pop in vain, again and again
+                    && topic.knownQueues().stream()
+                            .noneMatch(it -> it.hasReturned(ask.isOrderly(), ask.attemptId()))) {
+                await(
+                        parts.gate().atLimit(topic),
+                        true,
+                        mayBlock); // or its client would pop in vain, again and again
             } else {
                 answer(true, false);
             }

@@ -158,7 +158,9 @@ abstract class Poll implements Waiter {
             return;
         }
         try {
-            reply.rights().requireConsuming(ask.group(), ask.topic()); // they may have been revoked during the wait
+            reply.rights()
+                    .requireConsuming(
+                            ask.group(), ask.topic()); // they may have been revoked during the wait
         } catch (RuntimeException e) {
             fail(e);
             passOn();
@@ -167,7 +169,6 @@ abstract class Poll implements Waiter {
         run(false);
     }
 
-    
     @Override
     public final void abandon() {
         reply.fail(

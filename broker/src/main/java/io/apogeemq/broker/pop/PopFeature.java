@@ -1,11 +1,5 @@
 package io.apogeemq.broker.pop;
 
-import io.apogeemq.common.group.ConsumeType;
-import io.apogeemq.broker.group.ConsumerGroup;
-import java.util.ArrayList;
-import io.apogeemq.broker.group.ConsumerGroups;
-import io.apogeemq.common.group.GroupName;
-import io.apogeemq.broker.state.StateEntry;
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
@@ -25,6 +19,8 @@ import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.flow.FlowFeature;
 import io.apogeemq.broker.group.ConsumeModes;
+import io.apogeemq.broker.group.ConsumerGroup;
+import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.ConsumerOffsets;
@@ -32,6 +28,7 @@ import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.pull.PullFeature;
 import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.broker.send.SendFeature;
+import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.stats.BrokerStats;
@@ -39,6 +36,8 @@ import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.group.ConsumeType;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -50,6 +49,7 @@ import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -63,13 +63,23 @@ public final class PopFeature {
             Permission.using(
                     "Sub on the group, and Sub on the topic that was popped",
                     (request, rights) ->
-                            requirePopping(rights, request.fields().stringOr("consumerGroup", ""), request.fields().stringOr("topic", "")));
+                            requirePopping(
+                                    rights,
+                                    request.fields().stringOr("consumerGroup", ""),
+                                    request.fields().stringOr("topic", "")));
 
     private static final Permission RECEIPTS =
             Permission.using(
                     "Sub on each group, and Sub on each topic",
                     (request, rights) ->
-                            BatchAckBody.fromJson(request.bodyBytes()).acks().forEach(it -> requirePopping(rights, it.consumerGroup(), it.topic())));
+                            BatchAckBody.fromJson(request.bodyBytes())
+                                    .acks()
+                                    .forEach(
+                                            it ->
+                                                    requirePopping(
+                                                            rights,
+                                                            it.consumerGroup(),
+                                                            it.topic())));
 
     private static final Permission SET_MODE =
             Permission.changing(
@@ -137,8 +147,13 @@ public final class PopFeature {
         consumers = needs.groups.consumers();
         topicFeature = needs.topics;
         popped =
-                new PopTopics(offsets, needs.pulls.longPolls(), retries,
-                        (group, topic) -> modes.is(group, topic, RequestMode.Mode.PULL) && pullsRetries(group));
+                new PopTopics(
+                        offsets,
+                        needs.pulls.longPolls(),
+                        retries,
+                        (group, topic) ->
+                                modes.is(group, topic, RequestMode.Mode.PULL)
+                                        && pullsRetries(group));
         clock = host.clock();
         serving = host.onMaster(() -> lead(host, needs));
         needs.stats.addStatusRows(this::statusRows);
@@ -147,17 +162,9 @@ public final class PopFeature {
         var setMode = new ModeProcessor(needs.state, topics, needs.groups, popped, table);
         Optional<NotificationProcessor> watching = serving.map(Serving::notifications);
         host.serve(POP_MESSAGE, serving.map(Serving::pops), Permission.consuming(), IO, MASTER);
-        host.serve(
-                ACK_MESSAGE,
-                receipts::acknowledge, RECEIPT,
-                IO,
-                MASTER);
+        host.serve(ACK_MESSAGE, receipts::acknowledge, RECEIPT, IO, MASTER);
         host.serve(BATCH_ACK_MESSAGE, receipts::acknowledgeAll, RECEIPTS, IO, MASTER);
-        host.serve(
-                CHANGE_MESSAGE_INVISIBLETIME,
-                receipts::change, RECEIPT,
-                IO,
-                MASTER);
+        host.serve(CHANGE_MESSAGE_INVISIBLETIME, receipts::change, RECEIPT, IO, MASTER);
         host.serve(
                 NOTIFICATION,
                 watching.<RequestProcessor>map(it -> it::notification),
@@ -281,7 +288,8 @@ public final class PopFeature {
                 topicFeature.configs().find(topic).isPresent()
                         && !modes.is(group, topic, RequestMode.Mode.PULL)
                         && (isPopping(group, topic) || (wasPopped && !pullsRetries(group)));
-        return serving.filter(it -> pops).flatMap(it -> it.redelivery.retryTopic(popped.findOrAdd(group, topic)));
+        return serving.filter(it -> pops)
+                .flatMap(it -> it.redelivery.retryTopic(popped.findOrAdd(group, topic)));
     }
 
     /** What goes with a deleted group: its modes, and with its offsets its retries. Its leases end within a second. */

@@ -1,8 +1,8 @@
 package io.apogeemq.broker.pop;
 
-import io.apogeemq.broker.offset.OffsetRow;
 import io.apogeemq.broker.offset.CommitResult;
 import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.offset.OffsetRow;
 import io.apogeemq.broker.pop.Leases.Grant;
 import io.apogeemq.broker.pop.Leases.State;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
@@ -434,7 +434,9 @@ final class PopQueue {
             return Optional.empty();
         }
         isChanged = false;
-        var cell = new OffsetRow.Cell(queueId, committed, offsets.isResetPending(owner.group(), topic, queueId));
+        var cell =
+                new OffsetRow.Cell(
+                        queueId, committed, offsets.isResetPending(owner.group(), topic, queueId));
         if (leases.size() == 0) {
             return Optional.of(new Row(cell, new byte[0]));
         }

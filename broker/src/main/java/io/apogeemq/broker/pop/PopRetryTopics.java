@@ -1,10 +1,10 @@
 package io.apogeemq.broker.pop;
 
-import io.apogeemq.broker.state.StateEntry;
-import io.apogeemq.broker.topic.TopicDependent;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.broker.topic.TopicDependent;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
@@ -18,14 +18,13 @@ import java.util.stream.Stream;
  * <p>Threads: safe for any thread; does not block.
  */
 final class PopRetryTopics implements TopicDependent {
-    
+
     private final TopicConfigs topics;
     private final GroupConfigs groups;
     private final ConsumerOffsets offsets;
 
-    PopRetryTopics(
-            TopicConfigs topics, GroupConfigs groups, ConsumerOffsets offsets) {
-        
+    PopRetryTopics(TopicConfigs topics, GroupConfigs groups, ConsumerOffsets offsets) {
+
         this.topics = topics;
         this.groups = groups;
         this.offsets = offsets;
@@ -53,13 +52,18 @@ final class PopRetryTopics implements TopicDependent {
     /** A topic of the same name would get the retries of the deleted one. */
     @Override
     public List<String> deletedWith(String topic) {
-        return offsets.groupsOf(topic).stream().flatMap(group -> of(group, topic).stream()).toList();
+        return offsets.groupsOf(topic).stream()
+                .flatMap(group -> of(group, topic).stream())
+                .toList();
     }
 
     /** The existing retry topics of a group. */
     List<String> of(String group) {
-        return offsets.topicsOf(group).stream().flatMap(topic -> of(group, topic).stream()).toList();
+        return offsets.topicsOf(group).stream()
+                .flatMap(topic -> of(group, topic).stream())
+                .toList();
     }
+
     private List<String> of(String group, String topic) {
         return Stream.of(TopicMark.RETRY_V1, TopicMark.RETRY_V2)
                 .filter(mark -> topics.find(mark.storedTopic(group, topic)).isPresent())

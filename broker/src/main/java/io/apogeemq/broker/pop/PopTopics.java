@@ -6,10 +6,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 
 /**
  * All that groups pop from this master, and the queues among that which have leases or unrecorded changes. Idle
@@ -41,7 +41,8 @@ final class PopTopics {
     PopTopics(
             ConsumerOffsets offsets,
             LongPollTable longPolls,
-            PopRetryTopics retries, BiPredicate<String, String> isPulled) {
+            PopRetryTopics retries,
+            BiPredicate<String, String> isPulled) {
         this.offsets = offsets;
         this.longPolls = longPolls;
         this.retries = retries;

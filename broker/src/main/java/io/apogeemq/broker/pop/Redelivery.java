@@ -1,6 +1,5 @@
 package io.apogeemq.broker.pop;
 
-import java.util.Optional;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.config.PopKeys;
 import io.apogeemq.broker.copy.Copy;
@@ -24,6 +23,7 @@ import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.read.ReadResult;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,20 +115,35 @@ final class Redelivery {
         if (lease.isOrderly() && !isPulled) {
             return false;
         }
-        Optional<String> target = isPulled ? created(Returns.retryTopic(group)) : retryTopic(popped);
+        Optional<String> target =
+                isPulled ? created(Returns.retryTopic(group)) : retryTopic(popped);
         if (target.isEmpty()) {
             warn(popped, "the broker has too many topics, or the name would be too long");
             return false;
         }
-        Copy copy = withPopTime(Returns.copy(message, popped.topic(), target.get(), 0).withReconsumeTimes(attempts).trimmed(), lease);
-        return (isPulled ? copy.fits() : PoppedRecords.hasRoomForReceipt(copy)) && append(popped, copy, lease.hasFailed());
+        Copy copy =
+                withPopTime(
+                        Returns.copy(message, popped.topic(), target.get(), 0)
+                                .withReconsumeTimes(attempts)
+                                .trimmed(),
+                        lease);
+        return (isPulled ? copy.fits() : PoppedRecords.hasRoomForReceipt(copy))
+                && append(popped, copy, lease.hasFailed());
     }
 
-    private boolean giveUp(PopTopic popped, SubscriptionGroupConfig group, SourceRecord message, PopQueue.Leased lease, int attempts) {
+    private boolean giveUp(
+            PopTopic popped,
+            SubscriptionGroupConfig group,
+            SourceRecord message,
+            PopQueue.Leased lease,
+            int attempts) {
         created(Returns.retryTopic(group)); // a redrive names it
         boolean isStored =
                 created(Returns.deadLetterTopic(group))
-                        .map(topic -> Returns.deadLetter(message, popped.topic(), topic).withReconsumeTimes(attempts))
+                        .map(
+                                topic ->
+                                        Returns.deadLetter(message, popped.topic(), topic)
+                                                .withReconsumeTimes(attempts))
                         .filter(letter -> append(popped, withPopTime(letter, lease), true))
                         .isPresent();
         if (isStored) {
@@ -150,16 +165,21 @@ final class Redelivery {
      * have it. Any thread that may block.
      */
     synchronized Optional<String> retryTopic(PopTopic popped) {
-        boolean isV2 = Boolean.parseBoolean(live.values().text(PopKeys.ENABLE_RETRY_TOPIC_V2)) || !popped.ownsV1();
+        boolean isV2 =
+                Boolean.parseBoolean(live.values().text(PopKeys.ENABLE_RETRY_TOPIC_V2))
+                        || !popped.ownsV1();
         PopQueue queue = popped.queue(isV2 ? TopicMark.RETRY_V2 : TopicMark.RETRY_V1, 0);
-        Optional<String> created = created(TopicConfig.of(queue.topic(), 1, 1, QueuePermission.READ_WRITE));
+        Optional<String> created =
+                created(TopicConfig.of(queue.topic(), 1, 1, QueuePermission.READ_WRITE));
         created.ifPresent(topic -> queue.startAt(store.minOffset(topic, 0)));
         return created;
     }
 
     private Optional<String> created(TopicConfig topic) {
         String name = topic.topicName();
-        if (topics.find(name).isEmpty() && topics.size() < AutoCreate.MAX_TOPICS && name.length() <= TopicName.MAX_RETRY_LENGTH) {
+        if (topics.find(name).isEmpty()
+                && topics.size() < AutoCreate.MAX_TOPICS
+                && name.length() <= TopicName.MAX_RETRY_LENGTH) {
             topics.createIfAbsent(topic);
         }
         return topics.find(name).map(TopicConfig::topicName);

@@ -100,7 +100,10 @@ public final class DeadLetterSelection implements Selection {
 
     private String target(SourceRecord letter) {
         if (!order.dryRun() && order.target().equals(GroupName.retryTopic(order.group()))) {
-            return targets.retryTopic(order.group(), origin(letter), !letter.property(PropertyKeys.FIRST_POP_TIME).isEmpty());
+            return targets.retryTopic(
+                    order.group(),
+                    origin(letter),
+                    !letter.property(PropertyKeys.FIRST_POP_TIME).isEmpty());
         }
         return order.target().isEmpty() ? origin(letter) : order.target();
     }

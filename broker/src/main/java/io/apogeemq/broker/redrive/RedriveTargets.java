@@ -1,12 +1,12 @@
 package io.apogeemq.broker.redrive;
 
-import io.apogeemq.common.group.GroupName;
-import java.util.Optional;
 import io.apogeemq.broker.topic.SystemTopics;
 import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
+import java.util.Optional;
 
 /**
  * Decides which topics dead letters can be sent to.

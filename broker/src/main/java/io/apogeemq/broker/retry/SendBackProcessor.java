@@ -1,6 +1,5 @@
 package io.apogeemq.broker.retry;
 
-import io.apogeemq.remoting.protocol.pop.TopicMark;
 import static io.apogeemq.common.access.Action.SUB;
 
 import io.apogeemq.broker.config.LiveConfig;
@@ -25,6 +24,7 @@ import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
@@ -161,7 +161,9 @@ public final class SendBackProcessor implements RequestProcessor {
                     append(
                             retry.orElseGet(
                                     () ->
-                                            Returns.deadLetter(message, originTopic(asked.group(), message),
+                                            Returns.deadLetter(
+                                                    message,
+                                                    originTopic(asked.group(), message),
                                                     target.topicName())),
                             mayBlock);
             count(asked.group(), message, receipt.recordBytes(), retry.isEmpty());
@@ -171,7 +173,9 @@ public final class SendBackProcessor implements RequestProcessor {
 
     /** The topic of the message, or the one that the group has popped it from as a retry. */
     private String consumedTopic(String group, SourceRecord message) {
-        boolean hasOffset = offsets.committed(group, message.topic(), message.queueId()) != ConsumerOffsets.NO_OFFSET;
+        boolean hasOffset =
+                offsets.committed(group, message.topic(), message.queueId())
+                        != ConsumerOffsets.NO_OFFSET;
         return hasOffset ? TopicMark.poppedTopic(group, message.topic()) : message.topic();
     }
 

@@ -1,7 +1,5 @@
 package io.apogeemq.broker.topic;
 
-import io.apogeemq.remoting.server.RequestRefused;
-import java.util.stream.Stream;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.state.StateTable;
@@ -12,6 +10,7 @@ import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
+import io.apogeemq.remoting.server.RequestRefused;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -21,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The topics of this broker and the version of the table; stored in {@code config/topics.json}.
@@ -151,7 +151,10 @@ public final class TopicConfigs implements StateTable {
 
     /** A topic, and those that exist only for it. */
     List<String> withCompanions(String topic) {
-        return Stream.concat(Stream.of(topic), dependents.stream().flatMap(it -> it.deletedWith(topic).stream())).toList();
+        return Stream.concat(
+                        Stream.of(topic),
+                        dependents.stream().flatMap(it -> it.deletedWith(topic).stream()))
+                .toList();
     }
 
     List<StateEntry> entriesForDeleted(Collection<String> unwanted) {

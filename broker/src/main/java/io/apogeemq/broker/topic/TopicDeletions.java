@@ -73,7 +73,11 @@ public final class TopicDeletions implements StateTable, TopicDependent {
     CompletableFuture<Optional<String>> deleteQueuesOf(
             List<String> unused, Confirmations confirmations, Executor executor) {
         journal.change(
-                () -> entriesForDeleting(unused.stream().filter(topic -> topics.find(topic).isEmpty()).toList()));
+                () ->
+                        entriesForDeleting(
+                                unused.stream()
+                                        .filter(topic -> topics.find(topic).isEmpty())
+                                        .toList()));
         return finish(confirmations, executor);
     }
 

@@ -33,7 +33,11 @@ public final class EngineFixture {
         StateJournal journal = JournalFixture.leading(store, Path.of("/config"), clock);
         topics = TopicConfigs.open(journal, clock);
         BrokerConfig broker = BrokerFixture.config(Path.of("unused"));
-        targets = new RedriveTargets(topics, new SystemTopics(broker.identity(), broker.topics()), (group, origin, wasPopped) -> Optional.empty());
+        targets =
+                new RedriveTargets(
+                        topics,
+                        new SystemTopics(broker.identity(), broker.topics()),
+                        (group, origin, wasPopped) -> Optional.empty());
         var parts =
                 new CopyEngine.Parts(
                         BROKER,

@@ -1,14 +1,16 @@
 package io.apogeemq.broker.pop;
 
-import net.jqwik.api.ForAll;
-import java.util.Map;
-import java.util.Optional;
-import net.jqwik.api.Property;
-import java.util.SplittableRandom;
-import java.util.TreeMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.apogeemq.broker.pop.Leases.Grant;
 import io.apogeemq.broker.pop.Leases.State;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+
 class LeasesTest {
     @Property(tries = 30, seed = "1")
     void behavesLikeASortedMapAndComesBackFromItsBytes(@ForAll long seed) {
@@ -32,7 +34,9 @@ class LeasesTest {
             long probe = next - random.nextInt(600);
             int from = leases.firstFrom(probe);
             assertEquals(model.containsKey(probe), leases.find(probe) != Leases.NONE);
-            assertEquals(Optional.ofNullable(model.ceilingKey(probe)), from == Leases.NONE ? Optional.empty() : Optional.of(leases.offset(from)));
+            assertEquals(
+                    Optional.ofNullable(model.ceilingKey(probe)),
+                    from == Leases.NONE ? Optional.empty() : Optional.of(leases.offset(from)));
         }
         var out = new Varints.Writer();
         leases.write(out);

@@ -1,43 +1,44 @@
 package io.apogeemq.broker.pop;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import io.apogeemq.broker.BrokerFixture;
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
-import java.time.Duration;
-import io.apogeemq.remoting.protocol.lag.LagReport;
-import java.util.List;
-import java.util.Map;
-import io.apogeemq.common.message.MessageExt;
-import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import io.apogeemq.remoting.protocol.pop.PoppedMessage;
-import io.apogeemq.remoting.protocol.pop.Receipt;
-import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
-import io.apogeemq.remoting.protocol.redrive.RedriveRequestHeader;
-import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.protocol.pop.RequestMode;
-import io.apogeemq.remoting.code.ResponseCode;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import io.apogeemq.remoting.protocol.lag.TopicLag;
-import org.junit.jupiter.params.provider.ValueSource;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static io.apogeemq.broker.BrokerFixture.get;
 import static io.apogeemq.broker.pop.Popper.HOUR;
 import static io.apogeemq.broker.pop.Popper.awaitThat;
 import static io.apogeemq.broker.pop.Popper.bodies;
 import static io.apogeemq.remoting.code.ResponseCode.RECEIPT_EXPIRED;
 import static io.apogeemq.remoting.code.ResponseCode.SUCCESS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.lag.LagReport;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
+import io.apogeemq.remoting.protocol.pop.PoppedMessage;
+import io.apogeemq.remoting.protocol.pop.Receipt;
+import io.apogeemq.remoting.protocol.pop.RequestMode;
+import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
+import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
+import io.apogeemq.remoting.protocol.redrive.RedriveRequestHeader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** What administrators see of a group that pops, and do to it. Each test has a topic and a group of its own. */
 class PopOperationsTest {
     private static BrokerFixture broker;
@@ -62,7 +63,10 @@ class PopOperationsTest {
         group.fail(popped.get(3));
         group.giveBack(popped.get(4));
         broker.awaitVisible("%RETRY%LagGroup_Lag", 0, 1);
-        awaitThat(() -> lag(group, "Lag").lag().waitingRetries().orElseThrow() == 1 && lag(group, "Lag").lag().inFlight() == 1);
+        awaitThat(
+                () ->
+                        lag(group, "Lag").lag().waitingRetries().orElseThrow() == 1
+                                && lag(group, "Lag").lag().inFlight() == 1);
 
         TopicLag own = lag(group, "Lag");
 
@@ -74,7 +78,9 @@ class PopOperationsTest {
     }
 
     private static TopicLag lag(Popper group, String topic) {
-        return LagReport.fromJson(group.admin(RequestCode.GET_LAG, "group", group.group()).body()).topics().stream()
+        return LagReport.fromJson(group.admin(RequestCode.GET_LAG, "group", group.group()).body())
+                .topics()
+                .stream()
                 .filter(it -> it.topic().equals(topic))
                 .findFirst()
                 .orElseThrow();
@@ -85,11 +91,25 @@ class PopOperationsTest {
         Popper group = Popper.of(broker, "Paused", 1);
         group.send(0, "a");
         group.setGroup("'consumeEnable':true");
-        group.admin(RequestCode.UPDATE_AND_GET_GROUP_FORBIDDEN, "group", group.group(), "topic", "Paused", "readable", false);
+        group.admin(
+                RequestCode.UPDATE_AND_GET_GROUP_FORBIDDEN,
+                "group",
+                group.group(),
+                "topic",
+                "Paused",
+                "readable",
+                false);
         assertTrue(broker.call(group.request()).remark().contains("paused"));
         var waiting = group.popWaiting();
 
-        group.admin(RequestCode.UPDATE_AND_GET_GROUP_FORBIDDEN, "group", group.group(), "topic", "Paused", "readable", true);
+        group.admin(
+                RequestCode.UPDATE_AND_GET_GROUP_FORBIDDEN,
+                "group",
+                group.group(),
+                "topic",
+                "Paused",
+                "readable",
+                true);
 
         assertEquals(List.of("a"), bodies(get(waiting)));
     }
@@ -138,7 +158,18 @@ class PopOperationsTest {
         var waiting = group.popWaiting();
         broker.skip(Duration.ofSeconds(1));
 
-        group.admin(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, "group", group.group(), "topic", group.topic(), "queueId", 0, "offset", target, "isForce", true);
+        group.admin(
+                RequestCode.INVOKE_BROKER_TO_RESET_OFFSET,
+                "group",
+                group.group(),
+                "topic",
+                group.topic(),
+                "queueId",
+                0,
+                "offset",
+                target,
+                "isForce",
+                true);
         if (target == 3) {
             group.send(0, "3");
         }
@@ -176,14 +207,21 @@ class PopOperationsTest {
         broker.awaitVisible("%RETRY%DroppedGroup_Dropped", 0, 1);
         assertTrue(modes().contains("DroppedGroup"));
 
-        group.admin(RequestCode.DELETE_SUBSCRIPTIONGROUP, "groupName", group.group(), "cleanOffset", true);
+        group.admin(
+                RequestCode.DELETE_SUBSCRIPTIONGROUP,
+                "groupName",
+                group.group(),
+                "cleanOffset",
+                true);
 
         assertEquals(List.of("failed", "leased"), bodies(group.next()));
         assertFalse(modes().contains("DroppedGroup"));
     }
 
     private static String modes() {
-        return new String(broker.call(RequestCode.GET_ALL_MESSAGE_REQUEST_MODE, CommandHeader.EMPTY).body(), StandardCharsets.UTF_8);
+        return new String(
+                broker.call(RequestCode.GET_ALL_MESSAGE_REQUEST_MODE, CommandHeader.EMPTY).body(),
+                StandardCharsets.UTF_8);
     }
 
     @Test
@@ -203,7 +241,16 @@ class PopOperationsTest {
     void aGroupSwitchesBetweenPullAndPopWithoutAJump() {
         Popper group = Popper.of(broker, "Switch", 1);
         group.send(0, "pulled", "leased", "failed", "acked", "new");
-        group.admin(RequestCode.UPDATE_CONSUMER_OFFSET, "consumerGroup", group.group(), "topic", "Switch", "queueId", 0, "commitOffset", 1);
+        group.admin(
+                RequestCode.UPDATE_CONSUMER_OFFSET,
+                "consumerGroup",
+                group.group(),
+                "topic",
+                "Switch",
+                "queueId",
+                0,
+                "commitOffset",
+                1);
         group.setMode("POP");
         List<PoppedMessage> popped = group.pop("maxMsgNums", 3);
         assertEquals(List.of("leased", "failed", "acked"), bodies(popped));
@@ -223,7 +270,9 @@ class PopOperationsTest {
         group.fail(popped.get(0));
         broker.awaitVisible("%RETRY%SwitchGroup", 0, 2);
         List<MessageExt> retries = broker.pull("%RETRY%SwitchGroup", 0, 0).messages();
-        assertEquals(List.of("failed", "leased"), retries.stream().map(it -> new String(it.body(), StandardCharsets.UTF_8)).toList());
+        assertEquals(
+                List.of("failed", "leased"),
+                retries.stream().map(it -> new String(it.body(), StandardCharsets.UTF_8)).toList());
         assertEquals(List.of(1, 1), retries.stream().map(MessageExt::reconsumeTimes).toList());
         assertEquals(Optional.of("Switch"), retries.get(0).property("RETRY_TOPIC"));
 
@@ -233,9 +282,20 @@ class PopOperationsTest {
 
     @Test
     void aModeNeedsATopicThatIsNoRetryTopic() {
-        for (var expected : Map.of("Missing", ResponseCode.TOPIC_NOT_EXIST, "%RETRY%G", ResponseCode.NO_PERMISSION).entrySet()) {
+        for (var expected :
+                Map.of(
+                                "Missing",
+                                ResponseCode.TOPIC_NOT_EXIST,
+                                "%RETRY%G",
+                                ResponseCode.NO_PERMISSION)
+                        .entrySet()) {
             byte[] body = new RequestMode(expected.getKey(), "G", RequestMode.Mode.POP, 0).toJson();
-            Answer answer = broker.call(RemotingCommand.request(RequestCode.SET_MESSAGE_REQUEST_MODE, CommandHeader.EMPTY, body));
+            Answer answer =
+                    broker.call(
+                            RemotingCommand.request(
+                                    RequestCode.SET_MESSAGE_REQUEST_MODE,
+                                    CommandHeader.EMPTY,
+                                    body));
             assertEquals(expected.getValue(), answer.code());
         }
     }
@@ -249,9 +309,16 @@ class PopOperationsTest {
         broker.awaitVisible("%DLQ%RedrivenGroup", 0, 1);
         broker.skip(Duration.ofMinutes(10)); // the group is offline by now
 
-        var order = new RedriveOrder(group.group(), DeadLetterFilter.ALL, "%RETRY%RedrivenGroup", 100, false);
+        var order =
+                new RedriveOrder(
+                        group.group(), DeadLetterFilter.ALL, "%RETRY%RedrivenGroup", 100, false);
         var header = new RedriveRequestHeader(RedriveRequestHeader.START, group.group());
-        assertEquals(SUCCESS, broker.call(RemotingCommand.request(RequestCode.REDRIVE_DEAD_LETTERS, header, order.toJson())).code());
+        assertEquals(
+                SUCCESS,
+                broker.call(
+                                RemotingCommand.request(
+                                        RequestCode.REDRIVE_DEAD_LETTERS, header, order.toJson()))
+                        .code());
 
         broker.awaitVisible("%RETRY%RedrivenGroup_Redriven", 0, 1);
         MessageExt again = group.next().get(0).message();

@@ -1,46 +1,47 @@
 package io.apogeemq.broker.pop;
 
-import io.apogeemq.store.crash.PowerCut;
-import io.apogeemq.store.flush.FlushConfig.FlushMode;
-import io.apogeemq.store.append.AppendOutcome;
-import io.apogeemq.store.append.AppendRequest;
-import java.util.ArrayList;
-import io.apogeemq.store.dispatch.ArrivalListener;
-import java.util.BitSet;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.apogeemq.broker.BrokerFixture;
-import java.nio.ByteBuffer;
-import io.apogeemq.common.concurrent.Clock;
-import java.util.concurrent.CompletableFuture;
-import io.apogeemq.broker.offset.ConsumerOffsets;
-import java.time.Duration;
-import io.apogeemq.store.read.EntryFilter;
-import io.apogeemq.store.flush.FlushConfig;
 import io.apogeemq.broker.group.GroupConfigs;
-import io.apogeemq.store.append.HostAddress;
-import java.io.IOException;
-import io.apogeemq.store.index.IndexConfig;
-import io.apogeemq.broker.state.JournalFixture;
-import java.util.List;
-import io.apogeemq.broker.pull.LongPollTable;
-import io.apogeemq.common.concurrent.ManualClock;
-import io.apogeemq.store.crash.ManualLoops;
-import io.apogeemq.common.message.MessageExt;
-import io.apogeemq.store.MessageStore;
+import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.OffsetTable;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
+import io.apogeemq.broker.pull.LongPollTable;
+import io.apogeemq.broker.state.JournalFixture;
+import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.ManualClock;
+import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.remoting.command.RemotingCommand;
-import java.util.Set;
-import io.apogeemq.store.crash.SimulatedDisk;
-import java.util.SplittableRandom;
-import io.apogeemq.broker.state.StateJournal;
-import io.apogeemq.store.StoreConfig;
-import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.StoreConfig;
+import io.apogeemq.store.append.AppendOutcome;
+import io.apogeemq.store.append.AppendRequest;
+import io.apogeemq.store.append.HostAddress;
+import io.apogeemq.store.crash.ManualLoops;
+import io.apogeemq.store.crash.PowerCut;
+import io.apogeemq.store.crash.SimulatedDisk;
+import io.apogeemq.store.dispatch.ArrivalListener;
+import io.apogeemq.store.flush.FlushConfig;
+import io.apogeemq.store.flush.FlushConfig.FlushMode;
+import io.apogeemq.store.index.IndexConfig;
+import io.apogeemq.store.read.EntryFilter;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /**
  * Leases and offsets during power cuts at any operation of a simulated disk. Nothing that was not acknowledged is
@@ -115,7 +116,8 @@ class PopPowerCutTest {
             case 5 -> journal.save();
             case 6 -> {
                 clock.advanceMillis(random.nextInt(600));
-                queue.expire(clock.millis(), false, 100).forEach(lease -> queue.end(lease.offset(), false));
+                queue.expire(clock.millis(), false, 100)
+                        .forEach(lease -> queue.end(lease.offset(), false));
             }
             case 7 -> loops.takeTurn(random);
             default -> useReceipt(queue);
@@ -124,17 +126,26 @@ class PopPowerCutTest {
 
     private void pop(PopTopic topic) {
         clock.advanceMillis(1);
-        var records = new PoppedRecords(new Leases.Grant(clock.millis(), clock.millis() + 1000, isOrderly, "", null));
+        var records =
+                new PoppedRecords(
+                        new Leases.Grant(
+                                clock.millis(), clock.millis() + 1000, isOrderly, "", null));
         var ask = new Ask("G", TOPIC, -1, EntryFilter.ALL, isOrderly, "", true);
-        new Round(store, ask, records, 1 + random.nextInt(4), 1 << 20, 1000, true).takeFrom(topic, 1, true);
+        new Round(store, ask, records, 1 + random.nextInt(4), 1 << 20, 1000, true)
+                .takeFrom(topic, 1, true);
         if (records.messages() == 0) {
             return;
         }
         RemotingCommand answer = records.toResponse("b", 0);
-        List<Long> offsets = RecordDecoder.decodeAll(answer.bodyBytes()).stream().map(MessageExt::queueOffset).toList();
+        List<Long> offsets =
+                RecordDecoder.decodeAll(answer.bodyBytes()).stream()
+                        .map(MessageExt::queueOffset)
+                        .toList();
         answer.release();
         if (isOrderly) {
-            assertTrue(offsets.get(0) <= acknowledged.nextClearBit(0), () -> offsets + " overtake " + acknowledged.nextClearBit(0));
+            assertTrue(
+                    offsets.get(0) <= acknowledged.nextClearBit(0),
+                    () -> offsets + " overtake " + acknowledged.nextClearBit(0));
             held.clear();
         }
         for (long offset : offsets) {
@@ -150,7 +161,12 @@ class PopPowerCutTest {
         }
         Held message = held.remove(isOrderly ? 0 : random.nextInt(held.size()));
         if (random.nextInt(10) == 0) {
-            queue.change(message.offset, message.popTime, clock.millis(), clock.millis() + random.nextInt(500), random.nextBoolean());
+            queue.change(
+                    message.offset,
+                    message.popTime,
+                    clock.millis(),
+                    clock.millis() + random.nextInt(500),
+                    random.nextBoolean());
             if (isOrderly) {
                 held.clear();
             }
@@ -159,8 +175,6 @@ class PopPowerCutTest {
             ackedInThisTerm.set((int) message.offset);
         }
     }
-
-    
 
     private void flush(PopQueue queue) {
         boolean isRecorded = table.record(List.of(queue));
@@ -191,7 +205,22 @@ class PopPowerCutTest {
         open();
         HostAddress host = HostAddress.of(new byte[4], 1);
         for (int i = 0; i < MESSAGES; i++) {
-            var message = new AppendRequest(TOPIC, 0, 0, 0, i, host, host, 0, 0, ByteBuffer.allocate(0), 0, new byte[0], 0, 0);
+            var message =
+                    new AppendRequest(
+                            TOPIC,
+                            0,
+                            0,
+                            0,
+                            i,
+                            host,
+                            host,
+                            0,
+                            0,
+                            ByteBuffer.allocate(0),
+                            0,
+                            new byte[0],
+                            0,
+                            0);
             assertTrue(store.append(message) instanceof AppendOutcome.Appended);
         }
         waiting.await(store.flush(), Duration.ofMinutes(1));
@@ -230,9 +259,25 @@ class PopPowerCutTest {
         store = MessageStore.open(config, ArrivalListener.NONE, clock, disk, loops).start();
         journal = JournalFixture.leading(store, CONFIG, waiting);
         var offsets = new ConsumerOffsets(store::nextOffset);
-        var retries = new PopRetryTopics(TopicConfigs.open(journal, clock), GroupConfigs.open(journal, () -> true, clock), offsets);
-        table = journal.open(new LeaseTable(journal, journal.open(new OffsetTable(journal, offsets, store, CONFIG, Set.of(), clock))));
-        popped = new PopTopics(offsets, new LongPollTable(BrokerFixture.config(Path.of("unused")).pull()), retries, (group, topic) -> false);
+        var retries =
+                new PopRetryTopics(
+                        TopicConfigs.open(journal, clock),
+                        GroupConfigs.open(journal, () -> true, clock),
+                        offsets);
+        table =
+                journal.open(
+                        new LeaseTable(
+                                journal,
+                                journal.open(
+                                        new OffsetTable(
+                                                journal, offsets, store, CONFIG, Set.of(),
+                                                clock))));
+        popped =
+                new PopTopics(
+                        offsets,
+                        new LongPollTable(BrokerFixture.config(Path.of("unused")).pull()),
+                        retries,
+                        (group, topic) -> false);
         table.restoreInto(popped, store);
     }
 }

@@ -1,27 +1,29 @@
 package io.apogeemq.broker.pop;
 
-import io.apogeemq.store.RefusingFiles;
-import io.apogeemq.store.StoreConfig;
-import io.apogeemq.broker.BrokerFixture;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import io.apogeemq.remoting.protocol.pop.PoppedMessage;
-import io.apogeemq.remoting.code.RequestCode;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static io.apogeemq.broker.pop.Popper.awaitThat;
 import static io.apogeemq.broker.pop.Popper.bodies;
 import static io.apogeemq.remoting.code.ResponseCode.SUCCESS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.protocol.pop.PoppedMessage;
+import io.apogeemq.store.RefusingFiles;
+import io.apogeemq.store.StoreConfig;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** What leases leave in the store, and what a broker makes of that. */
 class PopRestartTest {
     @TempDir Path directory;
@@ -51,14 +53,20 @@ class PopRestartTest {
             broker.restartAfter(Duration.ofHours(2));
 
             assertEquals(List.of("expires"), bodies(group.next()));
-            assertTrue(new String(group.admin(RequestCode.GET_ALL_MESSAGE_REQUEST_MODE).body(), StandardCharsets.UTF_8).contains("POP"));
+            assertTrue(
+                    new String(
+                                    group.admin(RequestCode.GET_ALL_MESSAGE_REQUEST_MODE).body(),
+                                    StandardCharsets.UTF_8)
+                            .contains("POP"));
         }
     }
 
     /** As after the store was with a broker that knows no leases. */
     @ParameterizedTest
-    @ValueSource(strings = {"", "{\"queues\":{\"Lost@LostGroup@0@0\":\"AgD/\",\"nonsense\":\"AA==\"}}"})
-    void withoutReadableLeasesAllComesAgainFromTheFirstOpenMessage(String content) throws IOException {
+    @ValueSource(
+            strings = {"", "{\"queues\":{\"Lost@LostGroup@0@0\":\"AgD/\",\"nonsense\":\"AA==\"}}"})
+    void withoutReadableLeasesAllComesAgainFromTheFirstOpenMessage(String content)
+            throws IOException {
         try (BrokerFixture broker = new BrokerFixture(directory)) {
             Popper group = Popper.of(broker, "Lost", 1);
             group.send(0, "acked", "open", "acked too");
@@ -72,13 +80,18 @@ class PopRestartTest {
             List<String> again = bodies(new Popper(broker, "LostGroup", "Lost").pop());
 
             // Or they were found in the log.
-            assertTrue(again.equals(List.of("open", "acked too")) || (content.isEmpty() && again.isEmpty()), again::toString);
+            assertTrue(
+                    again.equals(List.of("open", "acked too"))
+                            || (content.isEmpty() && again.isEmpty()),
+                    again::toString);
         }
     }
 
     @Test
     void oldMessagesArePoppedAndANewGroupMaySkipThem() {
-        try (BrokerFixture broker = new BrokerFixture((StoreConfig it) -> it.toBuilder().hotBytes(1).build(), directory)) {
+        try (BrokerFixture broker =
+                new BrokerFixture(
+                        (StoreConfig it) -> it.toBuilder().hotBytes(1).build(), directory)) {
             Popper group = Popper.of(broker, "Old", 1);
             group.send(0, "a", "b", "c");
 
@@ -87,8 +100,9 @@ class PopRestartTest {
 
             assertEquals(List.of("a", "b", "c"), bodies(popped));
             assertEquals(List.of("a"), bodies(group.pop()));
-            
-            assertEquals(List.of("c"), bodies(new Popper(broker, "FromLast", "Old").pop("initMode", 1)));
+
+            assertEquals(
+                    List.of("c"), bodies(new Popper(broker, "FromLast", "Old").pop("initMode", 1)));
         }
     }
 
@@ -102,12 +116,26 @@ class PopRestartTest {
             disk.fillDisk();
             try {
                 for (int bytes : new int[] {400_000, 4000, 1}) {
-                    awaitThat(() -> IntStream.range(0, 100).anyMatch(i -> broker.send("Full", 0, "", new byte[bytes]).code() != SUCCESS));
+                    awaitThat(
+                            () ->
+                                    IntStream.range(0, 100)
+                                            .anyMatch(
+                                                    i ->
+                                                            broker.send(
+                                                                                    "Full",
+                                                                                    0,
+                                                                                    "",
+                                                                                    new byte[bytes])
+                                                                            .code()
+                                                                    != SUCCESS));
                 }
 
                 group.fail(first);
 
-                awaitThat(() -> group.pop("exp", "none").stream().anyMatch(it -> it.message().reconsumeTimes() == 1));
+                awaitThat(
+                        () ->
+                                group.pop("exp", "none").stream()
+                                        .anyMatch(it -> it.message().reconsumeTimes() == 1));
                 assertEquals(0, broker.maxOffset("%RETRY%FullGroup_Full", 0));
             } finally {
                 disk.heal();
@@ -117,7 +145,11 @@ class PopRestartTest {
 
     private List<Path> popFiles() throws IOException {
         try (Stream<Path> all = Files.walk(directory)) {
-            return all.filter(it -> it.endsWith("popLeases.json") || it.endsWith("messageRequestMode.json")).toList();
+            return all.filter(
+                            it ->
+                                    it.endsWith("popLeases.json")
+                                            || it.endsWith("messageRequestMode.json"))
+                    .toList();
         }
     }
 }

@@ -178,9 +178,21 @@ class PopTest {
         group.fail(group.pop().get(0));
         MessageExt retry = group.next().get(0).message();
 
-        group.admin(RequestCode.CONSUMER_SEND_MSG_BACK, "group", group.group(), "offset", retry.physicalOffset(), "delayLevel", -1);
+        group.admin(
+                RequestCode.CONSUMER_SEND_MSG_BACK,
+                "group",
+                group.group(),
+                "offset",
+                retry.physicalOffset(),
+                "delayLevel",
+                -1);
 
-        assertEquals(Optional.of("GivenUp"), broker.pullStored("%DLQ%GivenUpGroup", 0, 0).messages().get(0).property("RETRY_TOPIC"));
+        assertEquals(
+                Optional.of("GivenUp"),
+                broker.pullStored("%DLQ%GivenUpGroup", 0, 0)
+                        .messages()
+                        .get(0)
+                        .property("RETRY_TOPIC"));
     }
 
     @Test

@@ -1,9 +1,5 @@
 package io.apogeemq.admin.group;
 
-import java.util.HashSet;
-import java.util.Set;
-import io.apogeemq.remoting.protocol.lag.TopicLag;
-import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
@@ -17,11 +13,15 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.protocol.group.ClientConnection;
 import io.apogeemq.remoting.protocol.group.ConsumerConnection;
 import io.apogeemq.remoting.protocol.lag.LagReport;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.commons.cli.Options;
 
 /**

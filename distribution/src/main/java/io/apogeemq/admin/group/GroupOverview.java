@@ -52,7 +52,9 @@ record GroupOverview(List<Row> rows) implements JsonBody {
                     members.connectionSet().size(),
                     VersionText.of(version),
                     // Apache's push consumer does not tell that it pops.
-                    report.topics().stream().anyMatch(TopicLag::isPopping) ? "POP" : text(members.consumeType()),
+                    report.topics().stream().anyMatch(TopicLag::isPopping)
+                            ? "POP"
+                            : text(members.consumeType()),
                     members.messageModel().name(),
                     report,
                     hasRetries);

@@ -1,6 +1,5 @@
 package io.apogeemq.admin.growth;
 
-import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.error.ClientException;
 import io.apogeemq.common.group.GroupName;
@@ -12,6 +11,7 @@ import io.apogeemq.remoting.protocol.growth.GroupOffsets;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan.Intake;
 import io.apogeemq.remoting.protocol.growth.TopicWork;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -335,7 +335,8 @@ final class Move implements Operation {
     private void awaitConsumers() {
         session.awaitRoutes();
         recorded.await(this::heldLocks);
-        new PopRetries(session, recorded, source, target, copying.name() + ":").copy(brokers.topic(source, topic));
+        new PopRetries(session, recorded, source, target, copying.name() + ":")
+                .copy(brokers.topic(source, topic));
     }
 
     /**

@@ -4,10 +4,10 @@ import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
 import io.apogeemq.remoting.protocol.growth.GroupOffsets;
-import java.util.stream.IntStream;
-import java.util.List;
-import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.protocol.growth.TopicWork;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Takes the retries that groups have yet to pop along with a topic that moves: they are popped where their topic is.
@@ -15,14 +15,18 @@ import io.apogeemq.remoting.protocol.growth.TopicWork;
  *
  * @param jobPrefix for the names of its copy jobs
  */
-record PopRetries(Session session, RecordedPlan recorded, String source, String target, String jobPrefix) {
+record PopRetries(
+        Session session, RecordedPlan recorded, String source, String target, String jobPrefix) {
 
     void copy(TopicWork moved) {
         for (GroupOffsets group : moved.groups()) {
             for (TopicMark mark : List.of(TopicMark.RETRY_V1, TopicMark.RETRY_V2)) {
                 session.brokers()
                         .findTopic(source, mark.storedTopic(group.group(), moved.topic()))
-                        .filter(retries -> retries.groups().isEmpty() || retries.offsetsOf(group.group()).hasAny())
+                        .filter(
+                                retries ->
+                                        retries.groups().isEmpty()
+                                                || retries.offsetsOf(group.group()).hasAny())
                         .ifPresent(retries -> copy(retries, retries.offsetsOf(group.group())));
             }
         }
@@ -35,15 +39,34 @@ record PopRetries(Session session, RecordedPlan recorded, String source, String 
         Brokers brokers = session.brokers();
         String topic = retries.topic();
         if (brokers.findTopic(target, topic).isEmpty()) {
-            brokers.tell(target, address -> brokers.admin().topics().update(address, retries.config()));
+            brokers.tell(
+                    target, address -> brokers.admin().topics().update(address, retries.config()));
         }
         List<CopyRange> ranges =
                 IntStream.range(0, retries.ends().size())
-                        .mapToObj(id -> new CopyRange(id, Math.max(retries.begins().get(id), offsets.offset(id)), retries.ends().get(id)))
+                        .mapToObj(
+                                id ->
+                                        new CopyRange(
+                                                id,
+                                                Math.max(
+                                                        retries.begins().get(id),
+                                                        offsets.offset(id)),
+                                                retries.ends().get(id)))
                         .toList();
-        var copying = new Copying(session, target, jobPrefix + Integer.toHexString(topic.hashCode()));
+        var copying =
+                new Copying(session, target, jobPrefix + Integer.toHexString(topic.hashCode()));
         CopyOrder order =
-                copying.find().map(CopyStatus::order).orElse(new CopyOrder(copying.name(), source, topic, topic, true, ranges, CopyOrder.UNLIMITED));
+                copying.find()
+                        .map(CopyStatus::order)
+                        .orElse(
+                                new CopyOrder(
+                                        copying.name(),
+                                        source,
+                                        topic,
+                                        topic,
+                                        true,
+                                        ranges,
+                                        CopyOrder.UNLIMITED));
         copying.start(order);
         recorded.await(copying::incomplete);
         copying.discard();

@@ -35,8 +35,15 @@ public record TopicLag(
     }
 
     /** Of a group that pulls. */
-    public TopicLag(String group, String topic, String brokerName, Lag lag, List<QueueLag> queues,
-            boolean isPaused, boolean isBroadcasting, boolean isFiltered) {
+    public TopicLag(
+            String group,
+            String topic,
+            String brokerName,
+            Lag lag,
+            List<QueueLag> queues,
+            boolean isPaused,
+            boolean isBroadcasting,
+            boolean isFiltered) {
         this(group, topic, brokerName, lag, queues, isPaused, isBroadcasting, isFiltered, false);
     }
 
@@ -49,7 +56,8 @@ public record TopicLag(
                 in.arrayOrEmpty("queues").toObjects(QueueLag::read),
                 in.booleanOr("paused", false),
                 in.booleanOr("broadcasting", false),
-                in.booleanOr("filtered", false), in.booleanOr("popping", false));
+                in.booleanOr("filtered", false),
+                in.booleanOr("popping", false));
     }
 
     @Override
