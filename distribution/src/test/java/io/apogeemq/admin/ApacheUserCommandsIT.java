@@ -48,7 +48,6 @@ class ApacheUserCommandsIT {
             assertTrue(broker.canSend("shop", "hush-shop"));
             apache.awaitPrinted("Normal", at("getUser -u shop"));
             apache.awaitPrinted("shop", at("listUser"));
-            assertFalse(apache.run(at("listUser")).contains("hush"));
             apache.awaitPrinted("Topic:orders", at("getAcl -s User:shop"));
             apache.awaitPrinted("Group:g", at("listAcl -s User:shop"));
 

@@ -35,7 +35,9 @@ final class KeyRing {
     private static final byte FORMAT = 1;
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
-    private static final int ITERATIONS = 100_000;
+
+    /** Low, because a start or a request waits for each key. Real protection against guessing is a key file. */
+    private static final int ITERATIONS = 20_000;
 
     /** Fixed, because brokers that share only the passphrase must get the same key. */
     private static final String SALT = "apogeemq user secrets 1";

@@ -44,7 +44,7 @@ class KeyRingTest {
                 BOTH.open(
                                 "alice",
                                 List.of(
-                                        "AQABAgMEBQYHCAkKC5OPLMG4/gNvD0XPmmPzFWe2TpDHcQHextefOob9NiXnbBc="))
+                                        "AQABAgMEBQYHCAkKC0BdvtXM0UHiiKVxYh+qAKu0vodeEgz/hn5aJje6xhUWsxs="))
                         .orElseThrow()
                         .secrets());
     }
