@@ -6,6 +6,10 @@ import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.access.Rule;
+import io.apogeemq.common.access.Secret;
+import io.apogeemq.common.access.UserType;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.console.roster.Roster;
@@ -15,6 +19,7 @@ import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +27,17 @@ import java.util.Optional;
 
 /** A NameServer, brokers and a console in this process, on free ports of loopback. */
 public final class ConsoleCluster implements AutoCloseable {
+    public static final Credentials ROOT = new Credentials("root", "r00t-passw0rd");
+    public static final String INNER_SECRET = "inner-passw0rd";
+
+    private static final Map<String, String> ACCESS =
+            Map.of(
+                    "authorizationEnabled", "true",
+                    "initAuthenticationUser", "{\"username\":\"root\",\"password\":\"" + ROOT.secretKey() + "\"}",
+                    "innerClientAuthenticationCredentials", "{\"accessKey\":\"servers\",\"secretKey\":\"" + INNER_SECRET + "\"}");
+
     private final Path home;
+    private final Map<String, String> access;
     private final EventLoops loops = new EventLoops("test-io", 2, EventLoops.Transport.AUTO);
     private final Map<String, BrokerServer> brokers = new LinkedHashMap<>();
     private final NamesrvServer nameServer;
@@ -31,14 +46,26 @@ public final class ConsoleCluster implements AutoCloseable {
 
     /** Starts with one broker, broker-a, which gets these settings as {@code key=value}. */
     public ConsoleCluster(Path home, String... settings) {
+        this(home, false, settings);
+    }
+
+    /** The same with access control on the NameServer and on every broker. Its admin is {@link #ROOT}. */
+    public static ConsoleCluster guarded(Path home, String... settings) {
+        return new ConsoleCluster(home, true, settings);
+    }
+
+    private ConsoleCluster(Path home, boolean isGuarded, String... settings) {
         this.home = home;
+        this.access = isGuarded ? ACCESS : Map.of();
+        Map<String, String> ofNameServer = new HashMap<>(access);
+        ofNameServer.putAll(Map.of("bindAddress", "127.0.0.1", "listenPort", "0"));
         this.nameServer =
                 new NamesrvServer(
                         NamesrvConfig.of(
-                                home, Map.of("bindAddress", "127.0.0.1", "listenPort", "0")),
+                                home, ofNameServer),
                         loops);
         nameServer.start();
-        this.admin = AdminClient.connect(nameServers());
+        this.admin = AdminClient.connect(nameServers(), isGuarded ? ROOT : Credentials.NONE);
         startBroker("broker-a", settings);
         this.console = Console.start(ConsoleConfig.onLoopback(0), nameServers());
     }
@@ -77,6 +104,11 @@ public final class ConsoleCluster implements AutoCloseable {
      * @return its address
      */
     public String startBroker(String name, String... settings) {
+        return startBroker(loops, name, settings);
+    }
+
+    /** The same on the caller's io threads, and so with their TLS. */
+    public String startBroker(EventLoops io, String name, String... settings) {
         Map<String, String> all = new LinkedHashMap<>();
         List<String> words =
                 new ArrayList<>(
@@ -88,12 +120,13 @@ public final class ConsoleCluster implements AutoCloseable {
                                 "brokerName=" + name,
                                 "namesrvAddr=" + nameServers(),
                                 "mappedFileSizeCommitLog=16777216"));
-        words.addAll(List.of(settings));
+        access.forEach((key, value) -> words.add(key + "=" + value));
+words.addAll(List.of(settings));
         words.forEach(word -> all.put(word.split("=", 2)[0], word));
         var values = BrokerConfigKeys.SCHEMA.resolver().words(List.copyOf(all.values())).resolve();
         var broker =
                 new BrokerServer(
-                        BrokerConfig.of(values, Optional.empty(), home.resolve(name)), loops);
+                        BrokerConfig.of(values, Optional.empty(), home.resolve(name)), io);
         brokers.put(name, broker);
         broker.start();
         String address = all.get("brokerIP1").split("=", 2)[1] + ":" + broker.port();
@@ -101,6 +134,18 @@ public final class ConsoleCluster implements AutoCloseable {
                 () -> admin.cluster().brokerAt(address).isPresent(),
                 () -> "the NameServer does not know " + name);
         return address;
+    }
+
+    /** Creates a user on every master. */
+    public Credentials createUser(String name, Rule... rules) {
+        var user = new Credentials(name, "passw0rd-of-" + name);
+        for (BrokerNode master : admin.cluster().masters()) {
+            admin.users().create(master.address(), name, Secret.of(user.secretKey()), UserType.NORMAL);
+            if (rules.length > 0) {
+                admin.users().putRules(master.address(), name, List.of(rules));
+            }
+        }
+        return user;
     }
 
     public void stopBroker(String name) {

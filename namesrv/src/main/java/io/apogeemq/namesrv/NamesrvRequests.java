@@ -94,7 +94,7 @@ record NamesrvRequests(
                 .on(GET_KVLIST_BY_NAMESPACE, kv::list, ANYBODY)
                 .on(GET_NAMESRV_CONFIG, config::get, Permission.ANY_USER)
                 .on(UPDATE_NAMESRV_CONFIG, config::update, SUPER_USER, admin)
-                .on(GET_ACCESS_STATE, access::state, AccessRequests.STATE)
+                .on(GET_ACCESS_STATE, access::state, AccessRequests.STATE, admin)
                 .on(WHO_AM_I, access::whoAmI, AccessRequests.WHO_AM_I)
                 .build();
     }

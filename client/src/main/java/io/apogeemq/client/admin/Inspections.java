@@ -10,6 +10,8 @@ import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
 import io.apogeemq.remoting.protocol.admin.GetConsumerRunningInfoRequestHeader;
 import io.apogeemq.remoting.protocol.group.GetConsumerConnectionListRequestHeader;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
+import io.apogeemq.remoting.protocol.guard.AccessState;
+import io.apogeemq.remoting.protocol.guard.Identity;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
@@ -99,6 +101,16 @@ public final class Inspections {
                         brokerAddress,
                         RequestCode.INSPECT_BROKER,
                         CommandHeader.EMPTY));
+    }
+
+    /** Whom a server takes this client for. RocketMQ's servers refuse this. */
+    public Identity identity(String serverAddress) {
+        return Identity.fromJson(ask("the question who is asking", serverAddress, RequestCode.WHO_AM_I, CommandHeader.EMPTY));
+    }
+
+    /** What a broker, NameServer or controller lets whom do. RocketMQ's servers refuse this. */
+    public AccessState access(String serverAddress) {
+        return AccessState.fromJson(ask("the state of access control", serverAddress, RequestCode.GET_ACCESS_STATE, CommandHeader.EMPTY));
     }
 
     /** What holds a group back on one broker. RocketMQ's brokers refuse this. */

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
  *
  * @param topics of each NameServer, if several answer
  * @param brokers sorted by name and id
+ * @param access of all servers, brokers first
  * @param closedClusters those in whose routes no master is writable
  */
 record ClusterFacts(
@@ -22,7 +23,9 @@ record ClusterFacts(
         List<Asked<Set<String>>> topics,
         List<BrokerFacts> brokers,
         Set<String> closedClusters,
-        List<ControllerFacts> controllers) {
+        List<ControllerFacts> controllers,
+List<AccessFacts> access,
+long nowMillis) {
 
     /**
      * One group of controllers.

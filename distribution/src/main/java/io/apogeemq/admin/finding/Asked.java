@@ -53,10 +53,7 @@ public final class Asked<T> {
     /** The answer that a check needs. Without one, the check is recorded as not made. */
     public Optional<T> neededFor(Kind check, Findings findings) {
         if (failure != null) {
-            findings.unchecked(
-                    check,
-                    isUnsupported() ? Unchecked.Reason.NOT_SUPPORTED : Unchecked.Reason.NO_ANSWER,
-                    server);
+            findings.unchecked(check, reason(), server);
         }
         return answer();
     }
@@ -75,9 +72,29 @@ public final class Asked<T> {
         return failure != null && !(failure instanceof BrokerRefusedException);
     }
 
+    /** Whether the server wants credentials, or other ones. */
+    public boolean isDenied() {
+        return failure != null && isDenial(failure);
+    }
+
+    /** Whether access control has refused a request, or caused a failure. RocketMQ 4 tells that only in words. */
+    public static boolean isDenial(Throwable failure) {
+        if (failure instanceof BrokerRefusedException refusal) {
+            return refusal.code() == ResponseCode.NO_PERMISSION || refusal.getMessage().contains("AclException");
+        }
+        return failure.getCause() != null && isDenial(failure.getCause());
+    }
+
     public boolean isUnsupported() {
         return failure instanceof BrokerRefusedException refusal
                 && refusal.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
+    }
+
+    private Unchecked.Reason reason() {
+        if (isDenied()) {
+            return Unchecked.Reason.NOT_ALLOWED;
+        }
+        return isUnsupported() ? Unchecked.Reason.NOT_SUPPORTED : Unchecked.Reason.NO_ANSWER;
     }
 
     /** The innermost reason of the failure; empty if there is an answer. */

@@ -48,7 +48,9 @@ public record Registry(List<Asked<List<BrokerNode>>> answers) {
     public void reportUnreachable(Findings findings) {
         Severity severity = reachable().isEmpty() ? Severity.CRITICAL : Severity.WARNING;
         for (Asked<List<BrokerNode>> asked : answers) {
-            if (asked.answer().isEmpty()) {
+            if (asked.isDenied()) {
+asked.neededFor(Kind.NAMESERVER_UNREACHABLE, findings);
+} else if (asked.answer().isEmpty()) {
                 findings.add(
                         Finding.of(
                                         Kind.NAMESERVER_UNREACHABLE,

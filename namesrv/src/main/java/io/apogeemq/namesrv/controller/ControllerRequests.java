@@ -70,7 +70,7 @@ record ControllerRequests(
                 .on(UPDATE_CONTROLLER_CONFIG, updateConfig, SUPER_USER, commands)
                 .on(CONTROLLER_STATUS, raft::serve, SERVER, raftCalls)
                 .on(RAFT_MESSAGE, raft::serve, SERVER, raftCalls)
-                .on(GET_ACCESS_STATE, access::state, AccessRequests.STATE)
+                .on(GET_ACCESS_STATE, access::state, AccessRequests.STATE, commands)
                 .on(WHO_AM_I, access::whoAmI, AccessRequests.WHO_AM_I)
                 .build();
     }

@@ -11,11 +11,14 @@ import io.apogeemq.remoting.protocol.guard.AccessMode;
 import io.apogeemq.remoting.protocol.guard.AccessState;
 import io.apogeemq.remoting.protocol.guard.Identity;
 import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.tls.TlsMode;
+import io.apogeemq.remoting.tls.TlsServer;
+import java.time.Instant;
 
 /**
  * What every server tells about its access control: GET_ACCESS_STATE (30120) and WHO_AM_I (30121).
  *
- * <p>Threads: io; does not block.
+ * <p>Threads: {@link #whoAmI} on io; {@link #state} may read the files of a certificate.
  */
 public final class AccessRequests {
     public static final Permission STATE = Permission.cluster(Action.GET);
@@ -51,6 +54,8 @@ public final class AccessRequests {
                         config.audits(),
                         guard.rulesProblem(),
                         guard.refusals(),
+guard.tls().filter(tls -> tls.mode() == TlsMode.ENFORCING).isPresent(),
+guard.tls().flatMap(TlsServer::certificateExpiry).map(Instant::toEpochMilli).orElse(0L),
                         config.summary(guard.isLogOnly())));
     }
 

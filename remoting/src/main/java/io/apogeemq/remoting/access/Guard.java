@@ -14,10 +14,12 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.Forwarded;
 import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.remoting.tls.TlsServer;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -61,6 +63,7 @@ public final class Guard implements AutoCloseable {
     private final BooleanSupplier isLogOnly;
     private final String cluster;
     private final Clock clock;
+private final Optional<TlsServer> tls;
     private final Authenticator authenticator;
     private final AuditLog audit;
     private final AdminAddresses admins;
@@ -87,6 +90,7 @@ public final class Guard implements AutoCloseable {
         this.isLogOnly = isLogOnly;
         this.cluster = cluster;
         this.clock = machine.clock();
+this.tls = machine.tls();
         this.authenticator = new Authenticator(config);
         this.audit = new AuditLog(server, config.audits(), machine);
         this.admins = new AdminAddresses(config.adminAddresses());
@@ -298,7 +302,11 @@ public final class Guard implements AutoCloseable {
         return audit.isNews(sender.name(), sender.address(), code, subject);
     }
 
-    String rulesProblem() {
+    Optional<TlsServer> tls() {
+return tls;
+}
+
+String rulesProblem() {
         return rulesProblem.get();
     }
 

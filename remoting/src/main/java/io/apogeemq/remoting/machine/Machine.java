@@ -9,10 +9,12 @@ import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.Server;
 import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.tls.TlsServer;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
@@ -60,7 +62,12 @@ public interface Machine extends Loops {
     /** A server, not yet started. */
     Server server(ServerConfig config, ProcessorTable processors, ConnectionListener listener);
 
-    /** Opens a port for links. */
+    /** What the ports offer of TLS; empty on a machine that has none, such as a simulated one. */
+default Optional<TlsServer> tls() {
+return Optional.empty();
+}
+
+/** Opens a port for links. */
     Link.Port listen(String bindAddress, int port) throws IOException;
 
     /**

@@ -13,10 +13,12 @@ import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.Server;
 import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.tls.TlsServer;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.Consumer;
@@ -64,7 +66,12 @@ record RealMachine(EventLoops ioThreads, Clock clock) implements Machine {
     }
 
     @Override
-    public Link.Port listen(String bindAddress, int port) throws IOException {
+public Optional<TlsServer> tls() {
+return Optional.of(ioThreads.tls());
+}
+
+@Override
+public Link.Port listen(String bindAddress, int port) throws IOException {
         return SocketLink.listen(new InetSocketAddress(bindAddress, port), ioThreads.tls());
     }
 

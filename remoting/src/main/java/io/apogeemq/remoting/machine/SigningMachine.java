@@ -9,8 +9,10 @@ import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.Server;
 import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.tls.TlsServer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
@@ -48,7 +50,12 @@ record SigningMachine(Machine plain, Credentials credentials) implements Machine
     }
 
     @Override
-    public Link.Port listen(String bindAddress, int port) throws IOException {
+public Optional<TlsServer> tls() {
+return plain.tls();
+}
+
+@Override
+public Link.Port listen(String bindAddress, int port) throws IOException {
         return plain.listen(bindAddress, port);
     }
 

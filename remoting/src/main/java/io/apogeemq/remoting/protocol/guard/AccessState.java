@@ -16,6 +16,7 @@ import java.util.List;
  * @param whiteAddresses from where everything passes without a signature
  * @param rulesProblem why the rules are older than their file; empty if they are not
  * @param refusals requests that were refused, or would have been, in the server's current role
+ * @param certificateExpiresMillis 0 if none is configured
  * @param summary one line that says what is open to whom
  */
 public record AccessState(
@@ -29,6 +30,8 @@ public record AccessState(
         boolean audits,
         String rulesProblem,
         long refusals,
+boolean enforcesTls,
+long certificateExpiresMillis,
         String summary)
         implements JsonBody {
 
@@ -55,6 +58,8 @@ public record AccessState(
                 in.booleanOr("audits", false),
                 in.stringOr("rulesProblem", ""),
                 in.longOr("refusals", 0),
+in.booleanOr("enforcesTls", false),
+in.longOr("certificateExpiresMillis", 0),
                 in.stringOr("summary", ""));
     }
 
@@ -65,7 +70,9 @@ public record AccessState(
                 .member("audits", audits)
                 .member("authorizes", authorizes)
                 .member("bindAddress", bindAddress)
-                .member("innerCredentials", hasInnerCredentials)
+                .member("certificateExpiresMillis", certificateExpiresMillis)
+.member("enforcesTls", enforcesTls)
+.member("innerCredentials", hasInnerCredentials)
                 .member("mode", mode.name())
                 .member("refusals", refusals)
                 .member("rulesProblem", rulesProblem)
