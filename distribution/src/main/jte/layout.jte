@@ -1,5 +1,4 @@
 @import gg.jte.Content
-@import io.apogeemq.console.frame.Language
 @import io.apogeemq.console.frame.Link
 @import io.apogeemq.console.frame.Ui
 @param Ui ui
@@ -11,22 +10,7 @@
 <%-- Every page. The parent is the first segment of the list that it belongs to, such as "topics". --%>
 <!DOCTYPE html>
 <html lang="${ui.locale().toLanguageTag()}" data-theme="${ui.theme()}">
-<head>
-  <meta charset="utf-8">
-  <meta name="viewport" content="width=device-width, initial-scale=1">
-  <meta name="htmx-config" content='{"allowEval":false,"allowScriptTags":false,"includeIndicatorStyles":false,"attributesToSettle":[],"historyCacheSize":0,"refreshOnHistoryMiss":true,"timeout":60000}'>
-  <title>${title} · ApogeeMQ</title>
-  <link rel="icon" href="${ui.asset("logo.svg")}">
-  <link rel="stylesheet" href="${ui.asset("uPlot.min.css")}">
-  @for(String url : ui.assets(".css"))
-    <link rel="stylesheet" href="${url}">
-  @endfor
-  <script defer src="${ui.asset("htmx.min.js")}"></script>
-  <script defer src="${ui.asset("uPlot.iife.min.js")}"></script>
-  @for(String url : ui.assets(".js"))
-    <script type="module" src="${url}"></script>
-  @endfor
-</head>
+@template.ui.head(ui = ui, title = title)
 <body data-offline="${ui.t("frame.offline")}" data-copied="${ui.t("frame.copied")}">
 @template.ui.icons()
 <a class="skip" href="#main">${ui.t("frame.skip")}</a>
@@ -39,6 +23,9 @@
     @template.ui.navItem(ui = ui, name = "groups", key = "c")
     @template.ui.navItem(ui = ui, name = "dlq", key = "d")
     @template.ui.navItem(ui = ui, name = "brokers", key = "b")
+    @if(ui.visitor().maySignIn())
+      @template.ui.navItem(ui = ui, name = "users")
+    @endif
     <span class="nav-heading">${ui.t("nav.pending")}</span>
     @template.ui.navItem(ui = ui, name = "timers")
     @template.ui.navItem(ui = ui, name = "transactions")
@@ -60,13 +47,17 @@
     @if(!ui.policy().mayChange())
       <span class="badge info" id="read-only" title="${ui.t(ui.policy().showsContent() ? "frame.readOnly" : "frame.public")}">@template.ui.icon(name = "lock")${ui.t("frame.readOnly")}</span>
     @endif
-    @for(Language other : Language.values())
-      @if(other != ui.language())
-        <a class="button quiet" id="language" lang="${other.locale().toLanguageTag()}" href="${ui.here().with("lang", other.code()).url()}">${other.ownName()}</a>
-      @endif
-    @endfor
+    @template.ui.languages(ui = ui)
     <button class="button quiet" id="theme" type="button" title="${ui.t("frame.theme")}" aria-label="${ui.t("frame.theme")}">@template.ui.icon(name = "theme")</button>
     <button class="button quiet" type="button" data-open="keys" title="${ui.t("frame.keys")}" aria-label="${ui.t("frame.keys")}">@template.ui.icon(name = "keyboard")</button>
+    @if(ui.visitor().isSignedIn())
+      <form class="account" method="post" action="/sign-out">
+        @template.ui.icon(name = "users")<span id="user">${ui.visitor().name()}</span>
+        <button class="button small" id="sign-out" type="submit">${ui.t("frame.signOut")}</button>
+      </form>
+    @elseif(ui.visitor().maySignIn())
+      <a class="button small" href="${Link.to("sign-in").with("next", ui.here().url()).url()}">${ui.t("frame.signIn")}</a>
+    @endif
   </header>
   <main id="main" tabindex="-1">
     <div id="stale" class="notice warn" role="status" hidden>@template.ui.icon(name = "warn")<div>${ui.t("frame.stale")} <span></span></div></div>

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The target servers of a change, and its result on each. A failure on one server does not stop the
@@ -19,7 +20,7 @@ import java.util.function.Consumer;
 public final class Targets {
     private final String kind; // plural, as a member of JSON
     private final List<String> addresses;
-    private final Map<String, String> failures = new LinkedHashMap<>(); // reason by address
+    private final Map<String, MqException> failures = new LinkedHashMap<>(); // by address
 
     private Targets(List<String> addresses) {
         this("brokers", addresses);
@@ -101,7 +102,7 @@ public final class Targets {
             try {
                 change.accept(address);
             } catch (MqException e) {
-                failures.put(address, e.getMessage());
+                failures.put(address, e);
             }
         }
     }
@@ -110,7 +111,9 @@ public final class Targets {
     public JsonOut writeDone(JsonOut out) {
         List<String> done = new ArrayList<>(addresses);
         done.removeAll(failures.keySet());
-        return out.strings(kind, done).texts("failed", failures);
+        Map<String, String> reasons = new LinkedHashMap<>();
+        failures.forEach((address, failure) -> reasons.put(address, failure.getMessage()));
+        return out.strings(kind, done).texts("failed", reasons);
     }
 
     /**
@@ -136,9 +139,12 @@ public final class Targets {
         if (failures.isEmpty()) {
             return;
         }
-        String reasons = String.join("; ", failures.values());
+        String reasons =
+                failures.values().stream()
+                        .map(MqException::getMessage)
+                        .collect(Collectors.joining("; "));
         if (failures.size() == addresses.size()) {
-            throw new CommandFailed(reasons);
+            throw new CommandFailed(reasons, failures.values().iterator().next());
         }
         throw new CommandFailed(
                 failures.size() + " of " + addresses.size() + " " + kind + " failed: " + reasons);

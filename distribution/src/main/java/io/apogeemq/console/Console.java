@@ -1,8 +1,8 @@
 package io.apogeemq.console;
 
 import io.apogeemq.admin.doctor.Doctor;
-import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.console.broker.BrokerCensus;
 import io.apogeemq.console.broker.BrokerDirectory;
 import io.apogeemq.console.broker.BrokerPages;
@@ -14,10 +14,12 @@ import io.apogeemq.console.group.GroupDirectory;
 import io.apogeemq.console.overview.OverviewPage;
 import io.apogeemq.console.overview.SearchPage;
 import io.apogeemq.console.roster.Roster;
+import io.apogeemq.console.session.Entrance;
 import io.apogeemq.console.topic.TopicChanges;
 import io.apogeemq.console.topic.TopicDirectory;
 import io.apogeemq.console.topic.TopicListPage;
 import io.apogeemq.console.topic.TopicPages;
+import io.apogeemq.console.user.UserPages;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.http.HttpLimits;
 import io.apogeemq.http.HttpPortUnavailable;
@@ -42,18 +44,19 @@ public final class Console implements AutoCloseable {
 
     private final ConsoleConfig config;
     private final String nameServers;
-    private final Fanout fanout = new Fanout();
+
     private final EventLoops loops;
     private final HttpServer server;
 
-    private Site site; // guarded by this
+    private Entrance entrance; // guarded by this
     private boolean isClosed; // guarded by this
 
     private Console(ConsoleConfig config, String nameServers) {
         this.config = config;
         this.nameServers = nameServers;
         this.loops = new EventLoops("console-io", 1, EventLoops.Transport.AUTO, config.tls());
-        this.server = new HttpServer("console", loops, LIMITS, request -> site().handle(request));
+        this.server =
+                new HttpServer("console", loops, LIMITS, request -> entrance().handle(request));
     }
 
     /**
@@ -75,7 +78,7 @@ public final class Console implements AutoCloseable {
 
     /** Connects to the cluster and starts the charts without waiting for a visitor. */
     public void wake() {
-        site();
+        entrance();
     }
 
     /** Where a browser on this machine finds it. */
@@ -88,23 +91,20 @@ public final class Console implements AutoCloseable {
                 + server.port();
     }
 
-    /** What a visitor on this machine may do. Others never get more than {@link Policy#PUBLIC}. */
+    /** What a visitor on this machine may do without signing in. Others get {@link Policy#PUBLIC}. */
     public Policy policy() {
-        if (!server.address().isLoopbackAddress()) {
-            return Policy.PUBLIC;
-        }
-        return config.isReadOnly() ? Policy.READ_ONLY : Policy.FULL;
+        return server.address().isLoopbackAddress() ? usersPolicy() : Policy.PUBLIC;
     }
 
     @Override
     public void close() {
-        Site opened;
+        Entrance opened;
         synchronized (this) {
             if (isClosed) {
                 return;
             }
             isClosed = true;
-            opened = site;
+            opened = entrance;
         }
         server.close();
         if (opened != null) {
@@ -113,34 +113,50 @@ public final class Console implements AutoCloseable {
         loops.close();
     }
 
-    synchronized Site site() {
+    Site site() {
+        return entrance().anonymousSite();
+    }
+
+    private Policy usersPolicy() {
+        return config.isReadOnly() ? Policy.READ_ONLY : Policy.FULL;
+    }
+
+    private synchronized Entrance entrance() {
         if (isClosed) {
             throw new HttpError(503, "the console is stopping");
         }
-        if (site == null) {
-            site = build();
+        if (entrance == null) {
+            Set<String> hosts = new HashSet<>(config.hosts());
+            hosts.add(config.bindAddress());
+            entrance =
+                    new Entrance(
+                            new Guard(policy(), hosts),
+                            usersPolicy(),
+                            server.port(),
+                            this::connect,
+                            Console::declare);
         }
-        return site;
+        return entrance;
     }
 
-    private Site build() {
-        Set<String> hosts = new HashSet<>(config.hosts());
-        hosts.add(config.bindAddress());
-        AdminClient admin =
-                AdminClient.connect(nameServers, settings -> settings.tls(config.tls().client()));
-        var all = new Site(new Guard(policy(), hosts), nameServers);
-        all.onClose(admin::close);
-        var roster = new Roster(admin, fanout);
+    /** Never with the credentials of this process: they would be every visitor's. */
+    private AdminClient connect(Credentials visitors) {
+        return AdminClient.connect(
+                nameServers,
+                settings -> settings.credentials(visitors).tls(config.tls().client()).ioThreads(1));
+    }
+
+    private static void declare(Site all, AdminClient admin, Roster roster) {
         Cached<GroupDirectory> groups = all.cached(FRESH, () -> GroupDirectory.read(admin, roster));
         Cached<BrokerDirectory> brokers = all.cached(FRESH, new BrokerCensus(admin, roster)::take);
         Cached<TopicDirectory> topics = all.cached(FRESH, () -> TopicDirectory.read(admin, roster));
-        new OverviewPage(all, new Doctor(admin, fanout), brokers, topics, groups);
+        new OverviewPage(all, new Doctor(admin, roster.fanout()), brokers, topics, groups);
         new SearchPage(all, brokers, topics, groups);
         new TopicListPage(all, topics);
-        new TopicChanges(all, admin, topics);
+        new TopicChanges(all, admin, roster, topics);
         new TopicPages(all, admin, roster, groups);
         new BrokerPages(all, admin, brokers);
+        new UserPages(all, admin, roster);
         MessagingPages.declare(all, admin, roster, groups);
-        return all;
     }
 }

@@ -12,6 +12,7 @@ import io.apogeemq.remoting.server.ExporterKeys;
 import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -28,6 +29,7 @@ public final class MonitoringPort implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(MonitoringPort.class);
     private static final String ADVICE = "set metricsPromExporterPort and metricsPromExporterHost";
 
+    private final Routes routes;
     private final HttpServer http;
     private volatile Servers servers;
     private Optional<String> url = Optional.empty();
@@ -54,7 +56,7 @@ public final class MonitoringPort implements AutoCloseable {
                 new Scrapes(
                         () -> servers.health().get().isReady(),
                         out -> servers.metrics().collect(out));
-        Routes routes =
+        this.routes =
                 new Routes()
                         .get("/metrics", request -> scrapes.response())
                         .get("/healthz", request -> liveness())
@@ -113,6 +115,10 @@ public final class MonitoringPort implements AutoCloseable {
     /** Scheme, host and port, if it is open. */
     public Optional<String> url() {
         return url;
+    }
+
+    List<Routes.Route> routes() {
+        return routes.list();
     }
 
     private Response liveness() {

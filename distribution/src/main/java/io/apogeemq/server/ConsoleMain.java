@@ -16,7 +16,8 @@ public final class ConsoleMain implements ServerProgram {
               -n, --namesrvAddr LIST   the NameServers, as host:port;host:port (default: NAMESRV_ADDR)
                   --port PORT          port of the console (default 8280; 0: any free port)
                   --bind ADDRESS       its address (default 127.0.0.1); on any but loopback it is
-                                       read-only, and shows no content of messages
+                                       read-only, and shows no content of messages, unless the
+                                       brokers have access control
                   --hosts NAME,NAME    host names under which browsers reach it, besides localhost
                   --readOnly           refuse changes also on loopback
                   --version            print the version and exit

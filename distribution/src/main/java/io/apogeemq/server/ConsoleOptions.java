@@ -93,7 +93,8 @@ record ConsoleOptions(String port, String bind, String hosts, String readOnly) {
                 switch (console.policy()) {
                     case FULL -> "";
                     case READ_ONLY -> " (read-only)";
-                    case PUBLIC -> " (not on loopback: read-only, without the content of messages)";
+                    case PUBLIC ->
+                            " (not on loopback: without sign-in read-only, and without the content of messages)";
                 };
         return "The console is at " + console.url() + limits;
     }

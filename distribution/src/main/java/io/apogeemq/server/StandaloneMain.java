@@ -32,7 +32,8 @@ public final class StandaloneMain implements ServerProgram {
                   --ports auto         use any free ports; the start lines show them
                   --consolePort PORT   port of the web console (default 8280; 0: any free port)
                   --consoleBind ADDR   its address (default 127.0.0.1); on any but loopback it is
-                                       read-only, and shows no content of messages
+                                       read-only, and shows no content of messages, unless the
+                                       broker has access control
                   --consoleHosts LIST  host names under which browsers reach it, besides localhost
                   --consoleReadOnly    it refuses changes also on loopback
                   --noConsole          start no console

@@ -33,8 +33,10 @@ public final class ConsoleCluster implements AutoCloseable {
     private static final Map<String, String> ACCESS =
             Map.of(
                     "authorizationEnabled", "true",
-                    "initAuthenticationUser", "{\"username\":\"root\",\"password\":\"" + ROOT.secretKey() + "\"}",
-                    "innerClientAuthenticationCredentials", "{\"accessKey\":\"servers\",\"secretKey\":\"" + INNER_SECRET + "\"}");
+                    "initAuthenticationUser",
+                            "{\"username\":\"root\",\"password\":\"" + ROOT.secretKey() + "\"}",
+                    "innerClientAuthenticationCredentials",
+                            "{\"accessKey\":\"servers\",\"secretKey\":\"" + INNER_SECRET + "\"}");
 
     private final Path home;
     private final Map<String, String> access;
@@ -59,11 +61,7 @@ public final class ConsoleCluster implements AutoCloseable {
         this.access = isGuarded ? ACCESS : Map.of();
         Map<String, String> ofNameServer = new HashMap<>(access);
         ofNameServer.putAll(Map.of("bindAddress", "127.0.0.1", "listenPort", "0"));
-        this.nameServer =
-                new NamesrvServer(
-                        NamesrvConfig.of(
-                                home, ofNameServer),
-                        loops);
+        this.nameServer = new NamesrvServer(NamesrvConfig.of(home, ofNameServer), loops);
         nameServer.start();
         this.admin = AdminClient.connect(nameServers(), isGuarded ? ROOT : Credentials.NONE);
         startBroker("broker-a", settings);
@@ -121,12 +119,11 @@ public final class ConsoleCluster implements AutoCloseable {
                                 "namesrvAddr=" + nameServers(),
                                 "mappedFileSizeCommitLog=16777216"));
         access.forEach((key, value) -> words.add(key + "=" + value));
-words.addAll(List.of(settings));
+        words.addAll(List.of(settings));
         words.forEach(word -> all.put(word.split("=", 2)[0], word));
         var values = BrokerConfigKeys.SCHEMA.resolver().words(List.copyOf(all.values())).resolve();
         var broker =
-                new BrokerServer(
-                        BrokerConfig.of(values, Optional.empty(), home.resolve(name)), io);
+                new BrokerServer(BrokerConfig.of(values, Optional.empty(), home.resolve(name)), io);
         brokers.put(name, broker);
         broker.start();
         String address = all.get("brokerIP1").split("=", 2)[1] + ":" + broker.port();
@@ -140,7 +137,8 @@ words.addAll(List.of(settings));
     public Credentials createUser(String name, Rule... rules) {
         var user = new Credentials(name, "passw0rd-of-" + name);
         for (BrokerNode master : admin.cluster().masters()) {
-            admin.users().create(master.address(), name, Secret.of(user.secretKey()), UserType.NORMAL);
+            admin.users()
+                    .create(master.address(), name, Secret.of(user.secretKey()), UserType.NORMAL);
             if (rules.length > 0) {
                 admin.users().putRules(master.address(), name, List.of(rules));
             }

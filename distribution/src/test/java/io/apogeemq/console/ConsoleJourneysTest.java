@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.access.Action;
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.access.Resource;
+import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.console.frame.Link;
 import io.apogeemq.e2e.Deadline;
@@ -66,6 +70,27 @@ class ConsoleJourneysTest {
         assertFalse(browser.texts("#traffic-table tbody tr").isEmpty(), "the table stays open");
         assertEquals(
                 "SUMMARY", browser.driver().executeScript("return document.activeElement.tagName"));
+    }
+
+    @Test
+    void signsInAtALinkAndIsSentBackToTheFormWhenDisabled(@TempDir Path home) {
+        try (var guarded = ConsoleCluster.guarded(home)) {
+            guarded.createTopic("orders", 1);
+            Credentials ann = guarded.createUser("ann", Rule.allow(Resource.ANY, Action.values()));
+            browser.open(guarded.console().url() + "/topics?q=ord");
+
+            browser.type("[name=name]", "ann");
+            browser.type("[name=password]", ann.secretKey(), Keys.ENTER);
+
+            browser.awaitText("#user", "ann");
+            browser.awaitText("#topics", "orders");
+
+            guarded.admin()
+                    .users()
+                    .setEnabled(guarded.admin().cluster().masters().get(0).address(), "ann", false);
+
+            browser.awaitText("h1", "Sign in");
+        }
     }
 
     @Test

@@ -250,13 +250,14 @@ class ConsoleSafetyTest {
         return cluster.console().site().routes().stream()
                 .filter(route -> route.method().equals(method))
                 .map(Routes.Route::pattern)
-                .filter(pattern -> !pattern.endsWith("/events"))
+                .filter(pattern -> !pattern.matches(".*/events|/sign-(in|out)"))
                 .filter(pattern -> topic.equals("orders") || pattern.contains("{topic}"))
                 .map(
                         pattern ->
                                 pattern.replace("/{topic}", Link.to(topic).url())
                                         .replace("{group}", "billing")
                                         .replace("{broker}", "broker-a")
+                                        .replace("{user}", "nobody")
                                         .replace("{name}", "logo.svg")
                                         .replace("{id}", messageId))
                 .toList();

@@ -1,5 +1,9 @@
 package io.apogeemq.console;
 
+import io.apogeemq.common.access.Action;
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.access.Resource;
+import io.apogeemq.common.access.Rule;
 import io.apogeemq.e2e.Deadline;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -12,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
 
 /**
  * Photographs every page of a busy cluster into {@code target/screenshots}: light, dark, in Chinese
@@ -46,6 +51,44 @@ class ConsoleScreenshotsTest {
                 }
             }
         }
+    }
+
+    @Test
+    void thePagesOfAClusterWithAccessControlRenderToo(@TempDir Path home) {
+        try (var browser = new Browser();
+                var cluster = ConsoleCluster.guarded(home)) {
+            cluster.createUser("legacy-etl");
+            cluster.startBroker("broker-b");
+            cluster.createTopic("orders", 4);
+            cluster.createUser(
+                    "grafana", Rule.allow(Resource.parse("Cluster:*"), Action.GET, Action.LIST));
+            Credentials billing =
+                    cluster.createUser(
+                            "billing",
+                            Rule.allow(Resource.parse("Topic:order*"), Action.SUB, Action.GET),
+                            Rule.deny(Resource.parse("Topic:order-timeouts"), Action.SUB),
+                            Rule.allow(Resource.parse("Group:billing"), Action.SUB, Action.GET));
+            photograph(browser, cluster, "sign-in", "/sign-in");
+
+            signIn(browser, cluster, ConsoleCluster.ROOT);
+            photograph(browser, cluster, "users", "/users");
+            photograph(
+                    browser,
+                    cluster,
+                    "user",
+                    "/users/billing?action=sub&resource=Topic:order-timeouts");
+
+            signIn(browser, cluster, billing);
+            photograph(browser, cluster, "limited-overview", "/");
+            photograph(browser, cluster, "limited-topics", "/topics");
+        }
+    }
+
+    private static void signIn(Browser browser, ConsoleCluster cluster, Credentials user) {
+        browser.open(cluster.console().url() + "/sign-in");
+        browser.type("[name=name]", user.accessKey());
+        browser.type("[name=password]", user.secretKey(), Keys.ENTER);
+        browser.awaitText("#user", user.accessKey());
     }
 
     /** Returns the id of a dead letter. */

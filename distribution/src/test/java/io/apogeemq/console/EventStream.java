@@ -20,9 +20,12 @@ public final class EventStream implements AutoCloseable {
     private final BufferedReader lines;
     private final StringBuilder all = new StringBuilder();
 
-    public EventStream(String url) throws IOException {
+    public EventStream(String url, String... headers) throws IOException {
         connection = (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
         connection.setReadTimeout((int) Deadline.LONG.toMillis());
+        for (int i = 0; i < headers.length; i += 2) {
+            connection.setRequestProperty(headers[i], headers[i + 1]);
+        }
         InputStream in = connection.getInputStream();
         lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
     }
@@ -34,6 +37,15 @@ public final class EventStream implements AutoCloseable {
             assertTrue(System.nanoTime() - end < 0, "no event '" + event + "'");
         }
         return WireJson.object(line().substring("data: ".length()));
+    }
+
+    /** Reads until the console ends the stream. */
+    public void awaitEnd() throws IOException {
+        long end = System.nanoTime() + Deadline.LONG.toNanos();
+        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+            assertTrue(System.nanoTime() - end < 0, "the stream goes on");
+            all.append(line).append('\n');
+        }
     }
 
     /** All that was read so far. */

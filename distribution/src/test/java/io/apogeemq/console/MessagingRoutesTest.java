@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.message.Message;
-import io.apogeemq.console.frame.Guard;
 import io.apogeemq.console.frame.Policy;
 import io.apogeemq.console.frame.Site;
+import io.apogeemq.console.frame.Visitor;
 import io.apogeemq.console.group.GroupDirectory;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.http.HttpLimits;
@@ -20,7 +20,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -161,7 +160,10 @@ class MessagingRoutesTest {
         private final Http http;
 
         Served(Policy policy) {
-            site = new Site(new Guard(policy, Set.of("127.0.0.1")), cluster.nameServers());
+            site =
+                    new Site(
+                            cluster.nameServers(),
+                            request -> new Visitor("", policy, false, () -> true));
             site.texts("topic");
             MessagingPages.declare(
                     site,

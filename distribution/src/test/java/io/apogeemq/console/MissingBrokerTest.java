@@ -86,6 +86,16 @@ class MissingBrokerTest {
     }
 
     @Test
+    void creatingAndDeletingATopicSayWhoWasLeftOut() {
+        JsonObject created = api.json("/topics", "topic=brief");
+        Deadline.await(() -> api.get("/topics/brief").statusCode() == 200, () -> "no route");
+        JsonObject deleted = api.json("/topics/brief/delete", "confirm=brief");
+
+        assertEquals(List.of(LEFT), created.arrayOrEmpty("problems").toStrings());
+        assertEquals(List.of(LEFT), deleted.arrayOrEmpty("problems").toStrings());
+    }
+
+    @Test
     void aResetGoesOnWithoutItOnlyWhenToldTo() {
         String order = "topic=orders&plan=broker-a:0:0";
         assertRefused(api.post("/groups/billing/reset", order));

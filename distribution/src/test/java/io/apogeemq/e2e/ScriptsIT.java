@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.console.Http;
 import io.apogeemq.remoting.server.TestPorts;
 import java.io.IOException;
@@ -133,6 +134,65 @@ class ScriptsIT {
         assertTrue(said(notThere).contains("'mqshutdown standalone'"), notThere::toString);
         standalone.terminate();
         assertExit(0, standalone);
+    }
+
+    @Test
+    void theConsoleOfAGuardedStandaloneWantsASignInAndNoPortOrLogTellsASecret() throws IOException {
+        var root = new Credentials("root", "t0ld-passw0rd");
+        int metricsPort = TestPorts.next();
+        Path state = FOLDER.resolve("guarded");
+        Path conf =
+                config(
+                        "guarded.conf",
+                        "authorizationEnabled=true",
+                        "initAuthenticationUser={\"username\":\"root\",\"password\":\""
+                                + root.secretKey()
+                                + "\"}",
+                        "metricsPromExporterPort=" + metricsPort);
+        List<String> words =
+                new ArrayList<>(List.of("-c", conf.toString(), "-n", "0", "--consolePort", "0"));
+        words.addAll(brokerSettings("guarded"));
+        // The console must not lend the credentials of its process to visitors.
+        var environment =
+                Map.of(
+                        "APOGEE_STATE_DIR",
+                        state.toString(),
+                        Credentials.ACCESS_KEY_VARIABLE,
+                        "root",
+                        Credentials.SECRET_KEY_VARIABLE,
+                        root.secretKey());
+        OsProcess standalone = startWithWords(environment, "mqstandalone", words);
+        var console =
+                new Http(
+                        standalone
+                                .awaitLine(
+                                        line -> line.startsWith("The console is at "),
+                                        "of the console")
+                                .replaceFirst(".* ", ""));
+
+        Deadline.await(
+                () -> console.get("/api/v1/brokers").statusCode() == 401, standalone::toString);
+        assertEquals(
+                401,
+                console.signIn(new Credentials("passw0rd-as-name", "wr0ng-passw0rd")).statusCode());
+        console.as(root).json("/api/v1/topics", "topic=orders");
+        var told = new StringBuilder(console.signedIn(root).text("/brokers/guarded/settings"));
+        var monitoring = new Http("http://127.0.0.1:" + metricsPort);
+        for (String path : List.of("/metrics", "/healthz", "/readyz")) {
+            told.append(monitoring.text(path))
+                    .append(monitoring.as(new Credentials("a", "b")).text(path));
+            assertEquals(405, monitoring.post(path, "").statusCode());
+        }
+        standalone.terminate();
+        assertExit(0, standalone);
+
+        try (Stream<Path> logs = Files.list(state.resolve("logs"))) {
+            for (Path log : logs.toList()) {
+                told.append(Files.readString(log));
+            }
+        }
+        assertTrue(told.indexOf("console action path=/api/v1/topics user=root") >= 0);
+        assertFalse((told + said(standalone)).contains("passw0rd"));
     }
 
     @ParameterizedTest
@@ -406,6 +466,38 @@ class ScriptsIT {
                 () -> assertSaysThatItStops("mqnamesrv", namesrv, namesrvStop),
                 () -> assertExit(0, namesrv),
                 () -> assertTrue(spared.isAlive(), "a server of another install was stopped"));
+    }
+
+    @Test
+    void mqconsoleServesWhatQuickstartKeepsUntilMqshutdown() {
+        OsProcess kept =
+                start(
+                        Map.of(),
+                        "sh",
+                        script("quickstart"),
+                        "--keep",
+                        "--freePorts",
+                        "--messages",
+                        "10");
+        String own =
+                kept.awaitLine(line -> line.startsWith("The console is at "), "of the console");
+        String nameServer =
+                kept.awaitLine(line -> line.contains("NAMESRV_ADDR="), "of the NameServer")
+                        .replaceFirst(".*=", "");
+        OsProcess console =
+                start(Map.of("NAMESRV_ADDR", nameServer), "sh", script("mqconsole"), "--port", "0");
+        String alone =
+                console.awaitLine(line -> line.startsWith("The console is at "), "of the console");
+
+        for (String line : List.of(own, alone)) {
+            assertTrue(
+                    new Http(line.replaceFirst(".* ", "")).text("/topics").contains("Quickstart"));
+        }
+        OsProcess stop = finished("sh", script("mqshutdown"), "console");
+
+        assertSaysThatItStops("mqconsole", console, stop);
+        assertExit(0, console);
+        assertTrue(kept.isAlive());
     }
 
     @Test

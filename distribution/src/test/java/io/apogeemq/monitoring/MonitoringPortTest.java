@@ -48,6 +48,13 @@ class MonitoringPortTest {
     }
 
     @Test
+    void hasOnlyRoutesThatAnybodyMayUse() {
+        assertEquals(
+                List.of("GET /metrics", "GET /healthz", "GET /readyz"),
+                port.routes().stream().map(it -> it.method() + " " + it.pattern()).toList());
+    }
+
+    @Test
     void isAliveAndNotReadyBeforeTheServersHaveStarted() throws Exception {
         open(TestPorts.next(), ANY_PORT);
 

@@ -105,12 +105,22 @@ public final class Inspections {
 
     /** Whom a server takes this client for. RocketMQ's servers refuse this. */
     public Identity identity(String serverAddress) {
-        return Identity.fromJson(ask("the question who is asking", serverAddress, RequestCode.WHO_AM_I, CommandHeader.EMPTY));
+        return Identity.fromJson(
+                ask(
+                        "the question who is asking",
+                        serverAddress,
+                        RequestCode.WHO_AM_I,
+                        CommandHeader.EMPTY));
     }
 
     /** What a broker, NameServer or controller lets whom do. RocketMQ's servers refuse this. */
     public AccessState access(String serverAddress) {
-        return AccessState.fromJson(ask("the state of access control", serverAddress, RequestCode.GET_ACCESS_STATE, CommandHeader.EMPTY));
+        return AccessState.fromJson(
+                ask(
+                        "the state of access control",
+                        serverAddress,
+                        RequestCode.GET_ACCESS_STATE,
+                        CommandHeader.EMPTY));
     }
 
     /** What holds a group back on one broker. RocketMQ's brokers refuse this. */

@@ -24,8 +24,8 @@ record ClusterFacts(
         List<BrokerFacts> brokers,
         Set<String> closedClusters,
         List<ControllerFacts> controllers,
-List<AccessFacts> access,
-long nowMillis) {
+        List<AccessFacts> access,
+        long nowMillis) {
 
     /**
      * One group of controllers.

@@ -64,15 +64,28 @@ final class ClusterSurvey {
         List<BrokerFacts> brokers = fanout.each(registry.brokers(), this::broker);
         List<ControllerFacts> controllers = controllers(brokers);
         return new ClusterFacts(
-                registry, topics, brokers, closedClusters(registry), controllers, access(registry, brokers, controllers), clock.millis());
+                registry,
+                topics,
+                brokers,
+                closedClusters(registry),
+                controllers,
+                access(registry, brokers, controllers),
+                clock.millis());
     }
 
-    private List<AccessFacts> access(Registry registry, List<BrokerFacts> brokers, List<ControllerFacts> controllers) {
+    private List<AccessFacts> access(
+            Registry registry, List<BrokerFacts> brokers, List<ControllerFacts> controllers) {
         Map<About, Asked<?>> servers = new LinkedHashMap<>();
         brokers.forEach(it -> servers.put(it.about(), it.inspection()));
         registry.answers().forEach(it -> servers.put(About.server(it.server()), it));
-        controllers.stream().flatMap(it -> it.members().stream()).forEach(it -> servers.put(About.server(it.server()), it));
-        return fanout.each(List.copyOf(servers.keySet()), it -> new AccessFacts(it, servers.get(it).then(() -> inspections.access(it.address()))));
+        controllers.stream()
+                .flatMap(it -> it.members().stream())
+                .forEach(it -> servers.put(About.server(it.server()), it));
+        return fanout.each(
+                List.copyOf(servers.keySet()),
+                it ->
+                        new AccessFacts(
+                                it, servers.get(it).then(() -> inspections.access(it.address()))));
     }
 
     /** Each broker has a topic with its own name. A healthy cluster costs one request. */

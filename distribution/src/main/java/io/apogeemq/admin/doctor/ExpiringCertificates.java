@@ -15,14 +15,23 @@ final class ExpiringCertificates implements Check {
 
     @Override
     public void run(ClusterFacts cluster, Findings findings) {
-        boolean hasCertificates = cluster.access().stream().flatMap(it -> it.state().answer().stream()).anyMatch(it -> it.certificateExpiresMillis() > 0);
+        boolean hasCertificates =
+                cluster.access().stream()
+                        .flatMap(it -> it.state().answer().stream())
+                        .anyMatch(it -> it.certificateExpiresMillis() > 0);
         for (AccessFacts server : cluster.access()) {
-            Optional<AccessState> state = hasCertificates ? server.state().neededFor(Kind.CERTIFICATE_EXPIRING, findings) : server.neededFor(Kind.CERTIFICATE_EXPIRING, findings);
+            Optional<AccessState> state =
+                    hasCertificates
+                            ? server.state().neededFor(Kind.CERTIFICATE_EXPIRING, findings)
+                            : server.neededFor(Kind.CERTIFICATE_EXPIRING, findings);
             long expiresMillis = state.map(AccessState::certificateExpiresMillis).orElse(0L);
             long leftMillis = expiresMillis - cluster.nowMillis();
             if (expiresMillis > 0 && leftMillis < SOON.toMillis()) {
                 findings.add(
-                        Finding.of(Kind.CERTIFICATE_EXPIRING, leftMillis > 0 ? Severity.WARNING : Severity.CRITICAL, server.about())
+                        Finding.of(
+                                        Kind.CERTIFICATE_EXPIRING,
+                                        leftMillis > 0 ? Severity.WARNING : Severity.CRITICAL,
+                                        server.about())
                                 .variant(leftMillis > 0 ? "" : "expired")
                                 .millis("distanceMillis", Math.abs(leftMillis)));
             }

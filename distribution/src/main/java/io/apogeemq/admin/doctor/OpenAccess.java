@@ -13,20 +13,30 @@ import java.util.regex.Pattern;
 
 /** Servers on a network whose access control keeps nobody out, or does not do what its files say. */
 final class OpenAccess implements Check {
-    private static final Pattern LOOPBACK = Pattern.compile("(localhost|\\[?(::1|(0:){7}1)]?|127(\\.\\d+){3})(:\\d+)?");
+    private static final Pattern LOOPBACK =
+            Pattern.compile("(localhost|\\[?(::1|(0:){7}1)]?|127(\\.\\d+){3})(:\\d+)?");
 
     /** Reserved for documentation, so a list has one of them only if it takes in every address. */
-    private static final List<IpAddress> STRANGERS = List.of(IpAddress.parse("203.0.113.201"), IpAddress.parse("2001:db8::c9"));
+    private static final List<IpAddress> STRANGERS =
+            List.of(IpAddress.parse("203.0.113.201"), IpAddress.parse("2001:db8::c9"));
 
     @Override
     public void run(ClusterFacts cluster, Findings findings) {
         for (AccessFacts server : cluster.access()) {
-            server.neededFor(Kind.OPEN_ACCESS, findings).filter(state -> isOnNetwork(server, state)).ifPresent(state -> open(server, state, findings));
-            server.neededFor(Kind.ACCESS_LOG_ONLY, findings).filter(state -> state.mode() == AccessMode.LOG_ONLY).ifPresent(state -> findings.add(logOnly(server, state)));
+            server.neededFor(Kind.OPEN_ACCESS, findings)
+                    .filter(state -> isOnNetwork(server, state))
+                    .ifPresent(state -> open(server, state, findings));
+            server.neededFor(Kind.ACCESS_LOG_ONLY, findings)
+                    .filter(state -> state.mode() == AccessMode.LOG_ONLY)
+                    .ifPresent(state -> findings.add(logOnly(server, state)));
             server.neededFor(Kind.RULES_NOT_LOADED, findings)
                     .map(AccessState::rulesProblem)
                     .filter(problem -> !problem.isEmpty())
-                    .ifPresent(problem -> findings.add(warning(Kind.RULES_NOT_LOADED, server).text("problem", problem)));
+                    .ifPresent(
+                            problem ->
+                                    findings.add(
+                                            warning(Kind.RULES_NOT_LOADED, server)
+                                                    .text("problem", problem)));
         }
     }
 
@@ -37,7 +47,8 @@ final class OpenAccess implements Check {
 
     /** A cluster whose addresses are loopback is somebody's own, to try things. */
     private static boolean isOnNetwork(AccessFacts server, AccessState state) {
-        return !LOOPBACK.matcher(server.about().address()).matches() && !LOOPBACK.matcher(state.bindAddress()).matches();
+        return !LOOPBACK.matcher(server.about().address()).matches()
+                && !LOOPBACK.matcher(state.bindAddress()).matches();
     }
 
     private static void open(AccessFacts server, AccessState state, Findings findings) {
@@ -54,9 +65,13 @@ final class OpenAccess implements Check {
     }
 
     private static Finding.Builder logOnly(AccessFacts server, AccessState state) {
-        Finding.Builder finding = warning(Kind.ACCESS_LOG_ONLY, server).count("refusals", state.refusals());
+        Finding.Builder finding =
+                warning(Kind.ACCESS_LOG_ONLY, server).count("refusals", state.refusals());
         String address = server.about().address();
-        return server.isBroker() ? finding.command("updateBrokerConfig", "-b", address, "-k", "accessLogOnly", "-v", "false") : finding;
+        return server.isBroker()
+                ? finding.command(
+                        "updateBrokerConfig", "-b", address, "-k", "accessLogOnly", "-v", "false")
+                : finding;
     }
 
     private static boolean hasAll(List<String> patterns) {

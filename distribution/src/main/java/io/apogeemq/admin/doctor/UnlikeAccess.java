@@ -13,13 +13,21 @@ import java.util.function.Predicate;
 final class UnlikeAccess implements Check {
     @Override
     public void run(ClusterFacts cluster, Findings findings) {
-        List<AccessFacts> known = cluster.access().stream().filter(it -> it.neededFor(Kind.UNLIKE_ACCESS, findings).isPresent()).toList();
+        List<AccessFacts> known =
+                cluster.access().stream()
+                        .filter(it -> it.neededFor(Kind.UNLIKE_ACCESS, findings).isPresent())
+                        .toList();
         for (AccessFacts server : known) {
             AccessState state = state(server);
             if (state.mode() == AccessMode.OFF) {
                 // adminAddresses is enough for a server that holds no messages.
                 if (server.isBroker() || OpenAccess.takesChangesFromAll(state)) {
-                    compare(server, known, "users", other -> other.mode() == AccessMode.ENFORCING, findings);
+                    compare(
+                            server,
+                            known,
+                            "users",
+                            other -> other.mode() == AccessMode.ENFORCING,
+                            findings);
                 }
             } else if (server.isBroker() && !state.authorizes()) {
                 compare(server, known, "rules", AccessState::authorizes, findings);
@@ -30,11 +38,24 @@ final class UnlikeAccess implements Check {
         }
     }
 
-    private static void compare(AccessFacts server, List<AccessFacts> all, String variant, Predicate<AccessState> isStricter, Findings findings) {
+    private static void compare(
+            AccessFacts server,
+            List<AccessFacts> all,
+            String variant,
+            Predicate<AccessState> isStricter,
+            Findings findings) {
         all.stream()
                 .filter(other -> other.isBroker() && isStricter.test(state(other)))
                 .findFirst()
-                .ifPresent(other -> findings.add(Finding.of(Kind.UNLIKE_ACCESS, Severity.WARNING, server.about()).variant(variant).text("other", other.about().address())));
+                .ifPresent(
+                        other ->
+                                findings.add(
+                                        Finding.of(
+                                                        Kind.UNLIKE_ACCESS,
+                                                        Severity.WARNING,
+                                                        server.about())
+                                                .variant(variant)
+                                                .text("other", other.about().address())));
     }
 
     private static AccessState state(AccessFacts server) {

@@ -49,8 +49,8 @@ public record Registry(List<Asked<List<BrokerNode>>> answers) {
         Severity severity = reachable().isEmpty() ? Severity.CRITICAL : Severity.WARNING;
         for (Asked<List<BrokerNode>> asked : answers) {
             if (asked.isDenied()) {
-asked.neededFor(Kind.NAMESERVER_UNREACHABLE, findings);
-} else if (asked.answer().isEmpty()) {
+                asked.neededFor(Kind.NAMESERVER_UNREACHABLE, findings);
+            } else if (asked.answer().isEmpty()) {
                 findings.add(
                         Finding.of(
                                         Kind.NAMESERVER_UNREACHABLE,

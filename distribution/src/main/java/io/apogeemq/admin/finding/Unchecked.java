@@ -17,8 +17,8 @@ public record Unchecked(List<Kind> kinds, Reason reason, List<String> servers) {
         NO_ANSWER,
         /** The server does not know the request, like Apache RocketMQ's and older ones of ours. */
         NOT_SUPPORTED,
-/** The server wants credentials, or a user with more rights. */
-NOT_ALLOWED;
+        /** The server wants credentials, or a user with more rights. */
+        NOT_ALLOWED;
 
         /** The stable name in JSON. */
         public String id() {

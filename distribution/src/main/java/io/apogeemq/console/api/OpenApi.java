@@ -38,14 +38,24 @@ public final class OpenApi {
                         content("application/problem+json", api.schemas.of(Problem.class)));
         return RecordJson.of(
                 object(
-                        "openapi", "3.1.0",
-                        "info", object("title", "ApogeeMQ console", "version", "1"),
-                        "servers", List.of(object("url", PREFIX)),
-                        "paths", paths,
+                        "openapi",
+                        "3.1.0",
+                        "info",
+                        object("title", "ApogeeMQ console", "version", "1"),
+                        "servers",
+                        List.of(object("url", PREFIX)),
+                        "security",
+                        List.of(object(), object("user", List.of())),
+                        "paths",
+                        paths,
                         "components",
-                                object(
-                                        "responses", object("Problem", problem),
-                                        "schemas", api.schemas.named())));
+                        object(
+                                "responses",
+                                object("Problem", problem),
+                                "schemas",
+                                api.schemas.named(),
+                                "securitySchemes",
+                                object("user", object("type", "http", "scheme", "basic")))));
     }
 
     private Map<String, Object> describe(Operation operation) {

@@ -14,7 +14,7 @@ public record Broker(
         @Doc("0 for a master") long brokerId,
         String address,
         State state,
-        @Doc("Why it is silent") Optional<String> problem,
+        @Doc("Why it does not tell its load") Optional<String> problem,
         @Doc("When a NameServer last listed it") long listedMillis,
         Optional<Load> load,
         @Doc("Of a slave") Optional<Following> replication) {

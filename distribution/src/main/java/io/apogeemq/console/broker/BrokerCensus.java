@@ -98,7 +98,9 @@ public final class BrokerCensus {
                 node.brokerName(),
                 node.brokerId(),
                 node.address(),
-                status.isPresent() ? Broker.State.UP : Broker.State.SILENT,
+                status.isPresent() || reply.status().isDenied()
+                        ? Broker.State.UP
+                        : Broker.State.SILENT,
                 Optional.of(reply.status().problem()).filter(text -> !text.isEmpty()),
                 nowMillis,
                 status.map(Broker.Load::of),

@@ -31,12 +31,17 @@ public final class Call {
         return ui.policy();
     }
 
+    public Visitor visitor() {
+        return ui.visitor();
+    }
+
     /** Renders a template that takes {@code ui} and {@code view}. */
     public String fragment(String template, Object view) {
         return render(template, Map.of("ui", ui, "view", view));
     }
 
-    Response page(int status, String template, Object input, Object view) {
+    /** Renders a whole page, by a template that can take {@code ui}, {@code input} and {@code view}. */
+    public Response page(int status, String template, Object input, Object view) {
         String html = render(template, Map.of("ui", ui, "input", input, "view", view));
         return Response.bytes(
                 status, "text/html; charset=utf-8", html.getBytes(StandardCharsets.UTF_8));

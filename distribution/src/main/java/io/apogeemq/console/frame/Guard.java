@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * Keeps other web sites from using the console through its user's browser, and decides the {@link
- * Policy} of a request.
+ * Policy} of a request by where it comes from.
  *
  * <p>A site can point a name of its own at our address (DNS rebinding), so the Host must be an IP
  * address or a name that we know. It can also make the browser send us requests (CSRF), but the
@@ -50,7 +50,7 @@ public final class Guard {
     }
 
     /** Throws an {@link HttpError} unless the request may be handled. */
-    void check(Request request) {
+    public void check(Request request) {
         String name = hostName(request);
         if (!ADDRESS.matcher(name).matches()
                 && !name.equals("localhost")
@@ -74,7 +74,7 @@ public final class Guard {
     }
 
     /** A proxy in front of a console on loopback makes it reachable from elsewhere. */
-    Policy policy(Request request) {
+    public Policy policy(Request request) {
         boolean isForwarded =
                 Stream.of("Forwarded", "X-Forwarded-For", "X-Forwarded-Host", "X-Real-IP", "Via")
                         .anyMatch(header -> request.header(header).isPresent());
@@ -86,7 +86,7 @@ public final class Guard {
     }
 
     /** Adds the headers by which a browser confines an answer. */
-    static Response confined(Response response) {
+    public static Response confined(Response response) {
         Response confined =
                 response.withHeader("Content-Security-Policy", CONTENT_SECURITY_POLICY)
                         .withHeader("X-Content-Type-Options", "nosniff")

@@ -45,7 +45,7 @@ public final class Link {
     }
 
     /** The URL of a request, without what applies to it only once. */
-    static Link of(Request request) {
+    public static Link of(Request request) {
         Map<String, List<String>> query = new LinkedHashMap<>();
         try {
             query.putAll(request.query().asMap());

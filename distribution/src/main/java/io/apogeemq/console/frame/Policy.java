@@ -2,13 +2,13 @@ package io.apogeemq.console.frame;
 
 import io.apogeemq.http.HttpError;
 
-/** What a request may do. There is no sign-in, so it depends on where the console is reachable. */
+/** What the console lets a request do. The brokers decide the rest, by the rights of its user. */
 public enum Policy {
-    /** On loopback. */
+    /** On loopback, or for a user whom all brokers hold to their rules. */
     FULL,
-    /** On loopback, with changes switched off. */
+    /** The same, with changes switched off. */
     READ_ONLY,
-    /** Reachable from other machines. */
+    /** For others who come from another machine. */
     PUBLIC;
 
     /** Whether actions are allowed. */
@@ -29,8 +29,7 @@ public enum Policy {
         if (!showsContent()) {
             throw new HttpError(
                     403,
-                    "the content of messages is shown only by a console on loopback; run"
-                            + " mqconsole on your own machine");
+                    "without access control on all brokers, only a console on loopback shows the content of messages; run mqconsole on your own machine");
         }
     }
 
@@ -41,8 +40,7 @@ public enum Policy {
         if (this == PUBLIC) {
             throw new HttpError(
                     403,
-                    "a console that other machines can reach is read-only; use mqadmin, or run"
-                            + " mqconsole on your own machine");
+                    "without access control on all brokers, a console that other machines can reach is read-only; use mqadmin, or run mqconsole on your own machine");
         }
     }
 }

@@ -2,6 +2,7 @@ package io.apogeemq.console.frame;
 
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.NotFoundException;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;
@@ -51,17 +52,17 @@ public record Problem(int status, String detail) {
         if (failure instanceof UsageProblem) {
             return 400;
         }
+        if (Asked.isDenial(failure)) {
+            return 403;
+        }
         if (failure instanceof CommandFailed) {
             return 502;
         }
-        if (failure instanceof BrokerRefusedException refused) {
-            if (refused.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-                return 501;
-            }
-            if (refused.code() == ResponseCode.NO_PERMISSION) {
-                return 403;
-            }
+        if (failure instanceof BrokerRefusedException refused
+                && refused.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+            return 501;
         }
+
         if (failure instanceof MqException known) {
             return switch (known.category()) {
                 case CALLER -> 400;

@@ -9,7 +9,6 @@ import io.apogeemq.console.api.NoInput;
 import io.apogeemq.console.api.OpenApi;
 import io.apogeemq.console.api.Operation;
 import io.apogeemq.http.Handler;
-import io.apogeemq.http.HttpError;
 import io.apogeemq.http.Request;
 import io.apogeemq.http.Response;
 import io.apogeemq.http.Routes;
@@ -28,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All that the console serves. Features declare their parts here:
+ * All that the console serves to one user, or to all who have not signed in. Its requests have
+ * passed the {@link Guard}. Features declare their parts here:
  *
  * <pre>{@code
  * site.view("/topics", Query.class, Listing.class, this::list)
@@ -42,7 +42,7 @@ public final class Site implements Handler, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Site.class);
     private static final int REFRESH_THREADS = 4;
 
-    private final Guard guard;
+    private final Function<Request, Visitor> visitors;
     private final String nameServers;
     private final Routes routes = new Routes();
     private final List<Operation> operations = new ArrayList<>();
@@ -60,8 +60,8 @@ public final class Site implements Handler, AutoCloseable {
                     "io.apogeemq.console.templates");
 
     /** A site with nothing but the frame's own files. */
-    public Site(Guard guard, String nameServers) {
-        this.guard = guard;
+    public Site(String nameServers, Function<Request, Visitor> visitors) {
+        this.visitors = visitors;
         this.nameServers = nameServers;
         texts("frame");
         assets.addLibrary("htmx.org", "htmx.min.js");
@@ -118,12 +118,18 @@ public final class Site implements Handler, AutoCloseable {
                         caches.forEach(cached -> cached.amend(same -> same));
                         Request request = call.request();
                         log.info(
-                                "console action path={} peer={} done={}",
+                                "console action path={} user={} peer={} done={}",
                                 request.path(),
+                                call.visitor().name(),
                                 request.peer(),
                                 isDone);
                     }
                 });
+    }
+
+    /** Declares a step of signing in or out, which every policy allows. */
+    public void door(String method, String path, Function<Call, Response> answer) {
+        routes.add(method, path, request -> answer.apply(call(request, "")));
     }
 
     /** Declares a download or a stream of events, with GET, below {@code /api/v1}. */
@@ -142,7 +148,7 @@ public final class Site implements Handler, AutoCloseable {
                                 .withStreamErrors(failure -> Problem.of(failure).toError()));
     }
 
-    /** Declares a value that all visitors share. */
+    /** Declares a value that all visitors of this site share. */
     public <T> Cached<T> cached(Duration maxAge, Supplier<T> read) {
         var cached = new Cached<>(maxAge, read, refreshes);
         caches.add(cached);
@@ -166,19 +172,13 @@ public final class Site implements Handler, AutoCloseable {
 
     @Override
     public Response handle(Request request) {
-        try {
-            guard.check(request);
-        } catch (HttpError refusal) {
-            // No page, as even its frame tells about the cluster.
-            return Guard.confined(Response.problem(refusal.status(), refusal.getMessage()));
-        }
         Response response;
         try {
             response = routes.handle(request);
         } catch (RuntimeException e) {
             response = failed(request, Problem.of(e));
         }
-        return Guard.confined(Preferences.keepChoice(request, response));
+        return Preferences.keepChoice(request, response);
     }
 
     @Override
@@ -224,8 +224,14 @@ public final class Site implements Handler, AutoCloseable {
     }
 
     private Call call(Request request, String doneKey) {
-        Policy policy = guard.policy(request);
-        var ui = new Ui(this, Preferences.of(request), policy, Link.of(request), doneKey);
+
+        var ui =
+                new Ui(
+                        this,
+                        Preferences.of(request),
+                        visitors.apply(request),
+                        Link.of(request),
+                        doneKey);
         return new Call(templates, request, ui);
     }
 }

@@ -13,7 +13,7 @@ import java.util.OptionalLong;
 
 /**
  * What a template needs besides its view: texts and formats in the visitor's language and time
- * zone, the page's URL, and the policy.
+ * zone, the page's URL, and the visitor.
  *
  * <p>Threads: belongs to one request, and to one thread at a time.
  */
@@ -29,15 +29,15 @@ public final class Ui {
 
     private final Site site;
     private final Preferences preferences;
-    private final Policy policy;
+    private final Visitor visitor;
     private final Link here;
     private final String doneKey;
     private final NumberFormat numbers;
 
-    Ui(Site site, Preferences preferences, Policy policy, Link here, String doneKey) {
+    Ui(Site site, Preferences preferences, Visitor visitor, Link here, String doneKey) {
         this.site = site;
         this.preferences = preferences;
-        this.policy = policy;
+        this.visitor = visitor;
         this.here = here;
         this.doneKey = doneKey;
         this.numbers = NumberFormat.getNumberInstance(locale());
@@ -147,7 +147,11 @@ public final class Ui {
     }
 
     public Policy policy() {
-        return policy;
+        return visitor.policy();
+    }
+
+    public Visitor visitor() {
+        return visitor;
     }
 
     /** The URL of this page. */

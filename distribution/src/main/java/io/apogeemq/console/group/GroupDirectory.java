@@ -1,5 +1,6 @@
 package io.apogeemq.console.group;
 
+import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.GroupName;
@@ -25,8 +26,10 @@ import java.util.stream.Collectors;
  *
  * @param groups by name
  * @param problems why brokers are missing
+ * @param isDenied whether a broker does not let this user list groups
  */
-public record GroupDirectory(List<GroupSummary> groups, List<String> problems) {
+public record GroupDirectory(List<GroupSummary> groups, List<String> problems, boolean isDenied) {
+
     public GroupDirectory {
         groups = List.copyOf(groups);
         problems = List.copyOf(problems);
@@ -47,7 +50,10 @@ public record GroupDirectory(List<GroupSummary> groups, List<String> problems) {
                 problems.add(e.getMessage());
             }
         }
-        return new GroupDirectory(List.copyOf(all.values()), problems);
+        return new GroupDirectory(
+                List.copyOf(all.values()),
+                problems,
+                answers.failures().values().stream().anyMatch(Asked::isDenial));
     }
 
     /** The group of this name. */
@@ -56,12 +62,14 @@ public record GroupDirectory(List<GroupSummary> groups, List<String> problems) {
     }
 
     /**
-     * The group of this name.
+     * The group of this name. A user who may not list groups may still have rights on this one, and
+     * gets it without figures.
      *
      * @throws HttpError if no broker knows it
      */
     public GroupSummary require(String group) {
         return find(group)
+                .or(() -> Optional.of(fromOffsets(group, List.of())).filter(it -> isDenied))
                 .orElseThrow(
                         () ->
                                 problems.isEmpty()

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** One group: its lag, the explanation of that, its members and its settings. */
 public final class GroupPages {
@@ -132,7 +133,8 @@ public final class GroupPages {
 
     private Progress progress(Call call, Query query) {
         String group = query.group();
-        GroupSummary listed = directory.get().require(group);
+        GroupDirectory all = directory.get();
+        GroupSummary listed = all.require(group);
         Answers<List<TopicLag>> answers =
                 roster.all()
                         .ask(broker -> admin.backlog().onBroker(broker.address(), group, ""))
@@ -161,7 +163,11 @@ public final class GroupPages {
                 isFallingBehind ? OptionalLong.empty() : lag.catchUpMillis(),
                 isFallingBehind,
                 query.paging().of(queues, COLUMNS, "queue"),
-                answers.problems());
+                all.isDenied()
+                        ? Stream.concat(answers.problems().stream(), all.problems().stream())
+                                .distinct()
+                                .toList()
+                        : answers.problems());
     }
 
     private Diagnosis explain(Call call, Name name) {

@@ -37,7 +37,7 @@ record QueueRanges(SortedMap<MessageQueue, TopicOffset> byQueue, List<String> pr
                                 readable.contains(it.brokerName())
                                         ? reader.ranges(it.brokerName())
                                         : Map.of());
-        answers.values().forEach(ranges::putAll);
+        answers.requireAllowed().values().forEach(ranges::putAll);
         problems.addAll(answers.problems());
         return new QueueRanges(ranges, problems);
     }

@@ -1,5 +1,6 @@
 package io.apogeemq.console.message;
 
+import io.apogeemq.admin.finding.ShellWords;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendOptions;
@@ -16,6 +17,7 @@ import io.apogeemq.http.HttpError;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 
 /** Sends one message, from a form or from the body of a request. */
@@ -98,8 +100,13 @@ public final class SendPages {
                 (call.request().isSecure() ? "https://" : "http://")
                         + call.request().header("Host").orElse("localhost")
                         + Link.topic(target.topic()).slash("messages").api();
+        String user =
+                call.visitor().isSignedIn()
+                        ? "-u " + ShellWords.line(List.of(call.visitor().name())) + " "
+                        : "";
         return new Form(
-                target.topic(), "curl --data-binary 'hello' '" + url + "?tag=test&keys=key-1'");
+                target.topic(),
+                "curl " + user + "--data-binary 'hello' '" + url + "?tag=test&keys=key-1'");
     }
 
     private Sent send(Call call, Envelope envelope, byte[] body) {

@@ -89,7 +89,8 @@ public final class TailPages {
         return Response.events(
                 events -> {
                     List<String> problems = List.of();
-                    while (events.pause(Tail.INTERVAL)) {
+                    while (events.pause(Tail.INTERVAL)
+                            && call.visitor().isPresent().getAsBoolean()) {
                         Tail.Round round = tail.next();
                         if (round.hasArrivals() || !round.problems().equals(problems)) {
                             if (query.html()) {

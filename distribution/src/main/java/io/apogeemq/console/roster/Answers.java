@@ -1,5 +1,6 @@
 package io.apogeemq.console.roster;
 
+import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.http.HttpError;
@@ -35,6 +36,11 @@ public record Answers<T>(List<T> values, Map<String, MqException> failures, List
         return failures.keySet().stream()
                 .filter(name -> !(failures.get(name) instanceof BrokerRefusedException))
                 .collect(Collectors.toSet());
+    }
+
+    /** Throws the refusal if no broker lets the user ask this, as waiting would not help. */
+    public Answers<T> requireAllowed() {
+        return failures.values().stream().anyMatch(Asked::isDenial) ? requireAny() : this;
     }
 
     /** For a page that has nothing to show without an answer: throws the first problem then. */

@@ -1,9 +1,10 @@
 package io.apogeemq.console.topic;
 
 import io.apogeemq.admin.Targets;
-import io.apogeemq.admin.topic.DeleteTopic;
+import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
@@ -15,6 +16,7 @@ import io.apogeemq.console.frame.Cached;
 import io.apogeemq.console.frame.Call;
 import io.apogeemq.console.frame.Link;
 import io.apogeemq.console.frame.Site;
+import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import java.util.ArrayList;
@@ -52,19 +54,37 @@ public final class TopicChanges {
     public record Deletion(String topic, @Doc("The name again") @Required String confirm) {}
 
     /** The addresses of the brokers that have made a change. */
-    public record Changed(String topic, List<String> brokers) {}
+    public record Changed(
+            String topic,
+            List<String> brokers,
+            @Doc("Why others were left out") List<String> problems) {}
 
     private final AdminClient admin;
+    private final Roster roster;
     private final Cached<TopicDirectory> directory;
 
-    public TopicChanges(Site site, AdminClient admin, Cached<TopicDirectory> directory) {
+    public TopicChanges(
+            Site site, AdminClient admin, Roster roster, Cached<TopicDirectory> directory) {
         this.admin = admin;
+        this.roster = roster;
         this.directory = directory;
         site.action("/topics", Creation.class, Changed.class, this::create)
-                .form((wanted, done) -> Link.topic(done.topic()).done("topic.created"))
+                .form(
+                        (wanted, done) ->
+                                Link.topic(done.topic())
+                                        .done(
+                                                done.problems().isEmpty()
+                                                        ? "topic.created"
+                                                        : "topic.createdPartly"))
                 .api("Create a topic");
         site.action("/topics/{topic}/delete", Deletion.class, Changed.class, this::delete)
-                .form((wanted, done) -> Link.to("topics").done("topic.deleted"))
+                .form(
+                        (wanted, done) ->
+                                Link.to("topics")
+                                        .done(
+                                                done.problems().isEmpty()
+                                                        ? "topic.deleted"
+                                                        : "topic.deletedPartly"))
                 .api("Delete a topic, with its messages and the offsets of its groups");
     }
 
@@ -81,6 +101,7 @@ public final class TopicChanges {
         TopicConfig config =
                 TopicConfig.of(wanted.topic(), queues, queues, QueuePermission.READ_WRITE)
                         .withAttributes(attributes);
+        List<String> problems = roster.all().masters().missing();
         Targets targets = Targets.ofBrokers(masters(call, wanted.cluster()));
         targets.each(address -> admin.topics().update(address, config));
         targets.requireAll();
@@ -96,7 +117,7 @@ public final class TopicChanges {
                         OptionalLong.of(0),
                         OptionalDouble.of(0));
         directory.amend(all -> all.with(created));
-        return new Changed(wanted.topic(), targets.addresses());
+        return new Changed(wanted.topic(), targets.addresses(), problems);
     }
 
     private List<BrokerNode> masters(Call call, String cluster) {
@@ -130,11 +151,29 @@ public final class TopicChanges {
                 throw new HttpError(503, call.ui().t("topic.needsMaster", broker.brokerName()));
             }
         }
+
+        List<String> problems = roster.of(topic).missing();
         List<String> addresses = new ArrayList<>();
         for (String cluster : brokers.stream().map(BrokerData::cluster).distinct().toList()) {
-            addresses.addAll(DeleteTopic.delete(admin, topic, cluster, () -> {}).addresses());
+            addresses.addAll(deleteIn(cluster, topic));
         }
         directory.amend(all -> all.without(topic));
-        return new Changed(topic, addresses);
+        return new Changed(topic, addresses, problems);
+    }
+
+    private List<String> deleteIn(String cluster, String topic) {
+        Targets targets = Targets.ofBrokers(admin.cluster().masters(cluster));
+        targets.each(address -> admin.topics().delete(address, topic));
+        targets.requireAll();
+        try {
+            admin.topics().deleteRoute(cluster, topic);
+        } catch (MqException e) {
+            // NameServers do not know the brokers' users. The route ends with the next
+            // registration.
+            if (!Asked.isDenial(e)) {
+                throw e;
+            }
+        }
+        return targets.addresses();
     }
 }

@@ -110,7 +110,9 @@ async function refresh(isAskedFor) {
     if (number !== latestRefresh) {
       return;
     }
-    if (document.querySelector("[data-retry]")) {
+    if (answer.redirected) {
+      location.assign(answer.url); // to the sign-in, as the session has ended
+    } else if (document.querySelector("[data-retry]")) {
       if (answer.ok) {
         location.reload();
       }
@@ -272,7 +274,7 @@ document.addEventListener("keydown", (event) => {
 
 remember("zone", Intl.DateTimeFormat().resolvedOptions().timeZone);
 const here = new URL(location.href);
-if (here.searchParams.has("done")) {
+if (here.searchParams.has("done") && all("#toast").length > 0) {
   toast(all("#toast")[0].textContent ?? "");
   here.searchParams.delete("done");
   history.replaceState(null, "", here);

@@ -56,15 +56,20 @@ class AccessDoctorTest {
             assertSays(found(cluster, Kind.OPEN_ACCESS), "Whoever reaches " + address);
 
             cluster.stopBroker("open");
-            cluster.startBroker("open", ON_NETWORK[0], ON_NETWORK[1], "adminAddresses=127.0.0.0/8,::1");
+            cluster.startBroker(
+                    "open", ON_NETWORK[0], ON_NETWORK[1], "adminAddresses=127.0.0.0/8,::1");
             examined(cluster.admin());
         }
     }
 
     @Test
     void aListOfAllAddressesUndoesAccessControl() {
-        try (var cluster = ConsoleCluster.guarded(home, ON_NETWORK[0], ON_NETWORK[1], "trustedServerAddresses=*")) {
-            assertSays(found(cluster, Kind.OPEN_ACCESS), "trustedServerAddresses lets every address in");
+        try (var cluster =
+                ConsoleCluster.guarded(
+                        home, ON_NETWORK[0], ON_NETWORK[1], "trustedServerAddresses=*")) {
+            assertSays(
+                    found(cluster, Kind.OPEN_ACCESS),
+                    "trustedServerAddresses lets every address in");
         }
     }
 
@@ -73,8 +78,14 @@ class AccessDoctorTest {
         try (var cluster = ConsoleCluster.guarded(home, "accessLogOnly=true")) {
             Finding finding = found(cluster, Kind.ACCESS_LOG_ONLY);
 
-            var operator = Map.of(Credentials.ACCESS_KEY_VARIABLE, ConsoleCluster.ROOT.accessKey(), Credentials.SECRET_KEY_VARIABLE, ConsoleCluster.ROOT.secretKey());
-            CommandLineRun run = CommandLineRun.in(operator, finding.arguments().toArray(String[]::new));
+            var operator =
+                    Map.of(
+                            Credentials.ACCESS_KEY_VARIABLE,
+                            ConsoleCluster.ROOT.accessKey(),
+                            Credentials.SECRET_KEY_VARIABLE,
+                            ConsoleCluster.ROOT.secretKey());
+            CommandLineRun run =
+                    CommandLineRun.in(operator, finding.arguments().toArray(String[]::new));
 
             assertEquals(0, run.exitCode(), run::toString);
             examined(cluster.admin());
@@ -107,18 +118,35 @@ class AccessDoctorTest {
     @Test
     void saysWhatAUserMayNotAskAndFindsNothingFromThat() {
         try (var cluster = ConsoleCluster.guarded(home)) {
-            Credentials watcher = cluster.createUser("watcher", Rule.allow(Resource.parse("Cluster:*"), Action.GET, Action.LIST));
+            Credentials watcher =
+                    cluster.createUser(
+                            "watcher",
+                            Rule.allow(Resource.parse("Cluster:*"), Action.GET, Action.LIST));
             try (var admin = AdminClient.connect(cluster.nameServers(), watcher)) {
                 examined(admin);
             }
 
             for (Credentials user : List.of(Credentials.NONE, cluster.createUser("guest"))) {
                 try (var admin = AdminClient.connect(cluster.nameServers(), user)) {
-                    Diagnosis diagnosis = Patient.await(new Doctor(admin)::examine, it -> it.unchecked().stream().allMatch(gap -> gap.reason() == Unchecked.Reason.NOT_ALLOWED));
+                    Diagnosis diagnosis =
+                            Patient.await(
+                                    new Doctor(admin)::examine,
+                                    it ->
+                                            it.unchecked().stream()
+                                                    .allMatch(
+                                                            gap ->
+                                                                    gap.reason()
+                                                                            == Unchecked.Reason
+                                                                                    .NOT_ALLOWED));
 
                     assertEquals(Verdict.INCOMPLETE, diagnosis.verdict());
                     assertEquals(List.of(), diagnosis.findings());
-                    assertTrue(diagnosis.unchecked().get(0).text(Locale.ENGLISH).contains("for lack of rights"));
+                    assertTrue(
+                            diagnosis
+                                    .unchecked()
+                                    .get(0)
+                                    .text(Locale.ENGLISH)
+                                    .contains("for lack of rights"));
                 }
             }
         }
@@ -127,14 +155,19 @@ class AccessDoctorTest {
     @Test
     void aCertificateThatExpiresSoonThenHasExpiredThenIsRenewed() throws IOException {
         var authority = new TestAuthority(home, "ca");
-        KeyFiles files = authority.issue("broker", Instant.now().plus(Duration.ofHours(73)), "127.0.0.1");
+        KeyFiles files =
+                authority.issue("broker", Instant.now().plus(Duration.ofHours(73)), "127.0.0.1");
         try (var io = loops(authority.settings(files));
                 var cluster = new ConsoleCluster(home)) {
             cluster.startBroker(io, "secure");
             assertSays(found(cluster, Kind.CERTIFICATE_EXPIRING), "expires in");
 
             authority.issue("broker", Instant.now().minus(Duration.ofMinutes(5)), "127.0.0.1");
-            Patient.await(new Doctor(cluster.admin())::examine, it -> it.verdict() == Verdict.CRITICAL && Patient.kinds(it).equals(Set.of(Kind.CERTIFICATE_EXPIRING)));
+            Patient.await(
+                    new Doctor(cluster.admin())::examine,
+                    it ->
+                            it.verdict() == Verdict.CRITICAL
+                                    && Patient.kinds(it).equals(Set.of(Kind.CERTIFICATE_EXPIRING)));
 
             authority.issue("broker", Instant.now().plus(Duration.ofDays(90)), "127.0.0.1");
             examined(cluster.admin());
@@ -144,22 +177,46 @@ class AccessDoctorTest {
     @Test
     void aNameServerThatTakesPlaintextWhileItsBrokerDoesNot() {
         var authority = new TestAuthority(home, "ca");
-        Map<String, String> settings = new HashMap<>(authority.settings(authority.issue("all", Instant.now().plus(Duration.ofDays(90)), "127.0.0.1")));
+        Map<String, String> settings =
+                new HashMap<>(
+                        authority.settings(
+                                authority.issue(
+                                        "all",
+                                        Instant.now().plus(Duration.ofDays(90)),
+                                        "127.0.0.1")));
         settings.put("tls.enable", "true");
         Map<String, String> strict = new HashMap<>(settings);
         strict.put("tls.server.mode", "enforcing");
-        var config = NamesrvConfig.of(home.resolve("lax"), Map.of("bindAddress", "127.0.0.1", "listenPort", "0"));
+        var config =
+                NamesrvConfig.of(
+                        home.resolve("lax"), Map.of("bindAddress", "127.0.0.1", "listenPort", "0"));
         try (var laxIo = loops(settings);
                 var strictIo = loops(strict);
                 var nameServer = new NamesrvServer(config, laxIo)) {
             nameServer.start();
             String address = "127.0.0.1:" + nameServer.port();
-            var values = BrokerConfigKeys.SCHEMA.resolver().words(List.of("bindAddress=127.0.0.1", "brokerIP1=127.0.0.1", "listenPort=0", "namesrvAddr=" + address, "mappedFileSizeCommitLog=16777216")).resolve();
-            try (var broker = new BrokerServer(BrokerConfig.of(values, Optional.empty(), home), strictIo);
-                    var admin = AdminClient.connect(address, it -> it.tls(TlsSettings.of(settings).client()))) {
+            var values =
+                    BrokerConfigKeys.SCHEMA
+                            .resolver()
+                            .words(
+                                    List.of(
+                                            "bindAddress=127.0.0.1",
+                                            "brokerIP1=127.0.0.1",
+                                            "listenPort=0",
+                                            "namesrvAddr=" + address,
+                                            "mappedFileSizeCommitLog=16777216"))
+                            .resolve();
+            try (var broker =
+                            new BrokerServer(
+                                    BrokerConfig.of(values, Optional.empty(), home), strictIo);
+                    var admin =
+                            AdminClient.connect(
+                                    address, it -> it.tls(TlsSettings.of(settings).client()))) {
                 broker.start();
 
-                assertSays(examined(admin, Kind.UNLIKE_ACCESS).findings().get(0), address + " takes connections without TLS");
+                assertSays(
+                        examined(admin, Kind.UNLIKE_ACCESS).findings().get(0),
+                        address + " takes connections without TLS");
             }
         }
     }
@@ -173,6 +230,8 @@ class AccessDoctorTest {
     }
 
     private static Diagnosis examined(AdminClient admin, Kind... kinds) {
-        return Patient.await(new Doctor(admin)::examine, it -> Patient.kinds(it).equals(Set.of(kinds)) && it.unchecked().isEmpty());
+        return Patient.await(
+                new Doctor(admin)::examine,
+                it -> Patient.kinds(it).equals(Set.of(kinds)) && it.unchecked().isEmpty());
     }
 }

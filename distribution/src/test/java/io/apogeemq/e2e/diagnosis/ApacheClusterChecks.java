@@ -41,7 +41,11 @@ public final class ApacheClusterChecks {
         assertEquals(
                 List.of(
                         Kind.SENDS_REFUSED,
-Kind.OPEN_ACCESS, Kind.ACCESS_LOG_ONLY, Kind.RULES_NOT_LOADED, Kind.UNLIKE_ACCESS, Kind.CERTIFICATE_EXPIRING,
+                        Kind.OPEN_ACCESS,
+                        Kind.ACCESS_LOG_ONLY,
+                        Kind.RULES_NOT_LOADED,
+                        Kind.UNLIKE_ACCESS,
+                        Kind.CERTIFICATE_EXPIRING,
                         Kind.MESSAGES_EXPIRING,
                         Kind.DEAD_LETTERS_GROWING,
                         Kind.OLD_TRANSACTIONS),

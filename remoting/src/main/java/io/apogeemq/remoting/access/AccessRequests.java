@@ -54,8 +54,11 @@ public final class AccessRequests {
                         config.audits(),
                         guard.rulesProblem(),
                         guard.refusals(),
-guard.tls().filter(tls -> tls.mode() == TlsMode.ENFORCING).isPresent(),
-guard.tls().flatMap(TlsServer::certificateExpiry).map(Instant::toEpochMilli).orElse(0L),
+                        guard.tls().filter(tls -> tls.mode() == TlsMode.ENFORCING).isPresent(),
+                        guard.tls()
+                                .flatMap(TlsServer::certificateExpiry)
+                                .map(Instant::toEpochMilli)
+                                .orElse(0L),
                         config.summary(guard.isLogOnly())));
     }
 

@@ -63,7 +63,7 @@ public final class Guard implements AutoCloseable {
     private final BooleanSupplier isLogOnly;
     private final String cluster;
     private final Clock clock;
-private final Optional<TlsServer> tls;
+    private final Optional<TlsServer> tls;
     private final Authenticator authenticator;
     private final AuditLog audit;
     private final AdminAddresses admins;
@@ -90,7 +90,7 @@ private final Optional<TlsServer> tls;
         this.isLogOnly = isLogOnly;
         this.cluster = cluster;
         this.clock = machine.clock();
-this.tls = machine.tls();
+        this.tls = machine.tls();
         this.authenticator = new Authenticator(config);
         this.audit = new AuditLog(server, config.audits(), machine);
         this.admins = new AdminAddresses(config.adminAddresses());
@@ -303,10 +303,10 @@ this.tls = machine.tls();
     }
 
     Optional<TlsServer> tls() {
-return tls;
-}
+        return tls;
+    }
 
-String rulesProblem() {
+    String rulesProblem() {
         return rulesProblem.get();
     }
 

@@ -63,11 +63,11 @@ public interface Machine extends Loops {
     Server server(ServerConfig config, ProcessorTable processors, ConnectionListener listener);
 
     /** What the ports offer of TLS; empty on a machine that has none, such as a simulated one. */
-default Optional<TlsServer> tls() {
-return Optional.empty();
-}
+    default Optional<TlsServer> tls() {
+        return Optional.empty();
+    }
 
-/** Opens a port for links. */
+    /** Opens a port for links. */
     Link.Port listen(String bindAddress, int port) throws IOException;
 
     /**

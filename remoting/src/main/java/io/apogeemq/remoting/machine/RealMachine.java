@@ -66,12 +66,12 @@ record RealMachine(EventLoops ioThreads, Clock clock) implements Machine {
     }
 
     @Override
-public Optional<TlsServer> tls() {
-return Optional.of(ioThreads.tls());
-}
+    public Optional<TlsServer> tls() {
+        return Optional.of(ioThreads.tls());
+    }
 
-@Override
-public Link.Port listen(String bindAddress, int port) throws IOException {
+    @Override
+    public Link.Port listen(String bindAddress, int port) throws IOException {
         return SocketLink.listen(new InetSocketAddress(bindAddress, port), ioThreads.tls());
     }
 

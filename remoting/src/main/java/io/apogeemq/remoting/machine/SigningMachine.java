@@ -50,12 +50,12 @@ record SigningMachine(Machine plain, Credentials credentials) implements Machine
     }
 
     @Override
-public Optional<TlsServer> tls() {
-return plain.tls();
-}
+    public Optional<TlsServer> tls() {
+        return plain.tls();
+    }
 
-@Override
-public Link.Port listen(String bindAddress, int port) throws IOException {
+    @Override
+    public Link.Port listen(String bindAddress, int port) throws IOException {
         return plain.listen(bindAddress, port);
     }
 

@@ -30,8 +30,8 @@ public record AccessState(
         boolean audits,
         String rulesProblem,
         long refusals,
-boolean enforcesTls,
-long certificateExpiresMillis,
+        boolean enforcesTls,
+        long certificateExpiresMillis,
         String summary)
         implements JsonBody {
 
@@ -58,8 +58,8 @@ long certificateExpiresMillis,
                 in.booleanOr("audits", false),
                 in.stringOr("rulesProblem", ""),
                 in.longOr("refusals", 0),
-in.booleanOr("enforcesTls", false),
-in.longOr("certificateExpiresMillis", 0),
+                in.booleanOr("enforcesTls", false),
+                in.longOr("certificateExpiresMillis", 0),
                 in.stringOr("summary", ""));
     }
 
@@ -71,8 +71,8 @@ in.longOr("certificateExpiresMillis", 0),
                 .member("authorizes", authorizes)
                 .member("bindAddress", bindAddress)
                 .member("certificateExpiresMillis", certificateExpiresMillis)
-.member("enforcesTls", enforcesTls)
-.member("innerCredentials", hasInnerCredentials)
+                .member("enforcesTls", enforcesTls)
+                .member("innerCredentials", hasInnerCredentials)
                 .member("mode", mode.name())
                 .member("refusals", refusals)
                 .member("rulesProblem", rulesProblem)

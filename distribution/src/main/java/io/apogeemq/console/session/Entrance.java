@@ -1,0 +1,287 @@
+package io.apogeemq.console.session;
+
+import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.console.frame.Guard;
+import io.apogeemq.console.frame.Link;
+import io.apogeemq.console.frame.Policy;
+import io.apogeemq.console.frame.Site;
+import io.apogeemq.console.frame.Visitor;
+import io.apogeemq.console.roster.Roster;
+import io.apogeemq.http.Handler;
+import io.apogeemq.http.HttpError;
+import io.apogeemq.http.Request;
+import io.apogeemq.http.Response;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Leads each request to the site of its user. While a broker enforces access control, whoever has
+ * not signed in gets only the form for that.
+ *
+ * <p>Threads: safe for any thread. Its own asks the brokers about every user, and closes desks.
+ */
+public final class Entrance implements Handler, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Entrance.class);
+    private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(2);
+    private static final int MAX_CREDENTIAL_CHARS = 1024;
+
+    /** Declares all pages on a site, which act through this client. */
+    public interface Features {
+        void declare(Site site, AdminClient admin, Roster roster);
+    }
+
+    private final Guard guard;
+    private final Policy usersPolicy;
+    private final Function<Credentials, AdminClient> connect;
+    private final Features features;
+    private final SessionCookie cookie;
+    private final Fanout fanout = new Fanout();
+    private final Sessions<Desk> sessions = new Sessions<>(Clock.SYSTEM);
+    private final WrongPasswords wrongPasswords = new WrongPasswords(Clock.SYSTEM);
+    private final Desk anonymous;
+    private final Site lobby;
+    private final CompletableFuture<Void> firstReview = new CompletableFuture<>();
+    private final ScheduledExecutorService reviews =
+            Executors.newSingleThreadScheduledExecutor(Entrance::reviewThread);
+
+    /**
+     * Starts asking the cluster whether it wants a sign-in.
+     *
+     * @param usersPolicy of users whom all brokers hold to their rules, wherever they come from
+     * @param port on which the console listens
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the task catches its failures
+    public Entrance(
+            Guard guard,
+            Policy usersPolicy,
+            int port,
+            Function<Credentials, AdminClient> connect,
+            Features features) {
+        this.guard = guard;
+        this.usersPolicy = usersPolicy;
+        this.connect = connect;
+        this.features = features;
+        this.cookie = new SessionCookie(port);
+        this.anonymous = desk(Credentials.NONE);
+        this.lobby = new Site("", request -> new Visitor("", Policy.PUBLIC, true, () -> false));
+        new SignInPages(lobby, this, cookie);
+        reviews.scheduleWithFixedDelay(
+                this::review, 0, REVIEW_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** The site of those who have not signed in. Every user's has the same routes. */
+    public Site anonymousSite() {
+        return anonymous.site();
+    }
+
+    @Override
+    public Response handle(Request request) {
+        Response response;
+        try {
+            guard.check(request);
+            firstReview.join();
+            response =
+                    deskOf(request)
+                            .map(desk -> desk.site().handle(request))
+                            .orElseGet(() -> inLobby(request));
+        } catch (HttpError refusal) {
+            // No page, as even its frame tells about the cluster.
+            response = refusal(request, refusal);
+        }
+        return Guard.confined(response);
+    }
+
+    @Override
+    public void close() {
+        reviews.shutdownNow();
+        firstReview.complete(null);
+        anonymous.close();
+        sessions.users().forEach(sessions::endAll);
+        sessions.takeEnded().forEach(Desk::close);
+        lobby.close();
+    }
+
+    /** Empty unless both parts are there, and of a length that a user can have. */
+    static Optional<Credentials> credentials(String name, String password) {
+        return Stream.of(name, password)
+                        .allMatch(it -> !it.isEmpty() && it.length() <= MAX_CREDENTIAL_CHARS)
+                ? Optional.of(new Credentials(name, password))
+                : Optional.empty();
+    }
+
+    /**
+     * Opens a session with this token, unless it is open.
+     *
+     * @throws HttpError 401 unless a broker knows the credentials, 429 after too many wrong ones, 503 if no broker answers
+     */
+    Desk admit(Request request, Optional<Credentials> given, String token) {
+        InetAddress peer = request.peer().getAddress();
+        if (wrongPasswords.blocks(peer)) {
+            throw new HttpError(429, "too many wrong passwords; wait a minute");
+        }
+        Optional<Desk> desk =
+                sessions.use(token).or(() -> given.flatMap(it -> open(peer, it, token)));
+        if (desk.isEmpty()) {
+            wrongPasswords.count(peer);
+            // Without the name, which may be a password in the wrong field.
+            log.warn("console sign-in refused peer={}", peer.getHostAddress());
+            throw new HttpError(401, "the name or the password is wrong, or the user is disabled");
+        }
+        return desk.get();
+    }
+
+    void end(String token) {
+        sessions.end(token);
+    }
+
+    private Optional<Desk> open(InetAddress peer, Credentials credentials, String token) {
+        Desk newcomer = desk(credentials);
+        Standing standing = newcomer.review();
+        if (!standing.admitsUser(anonymous.standing())) {
+            newcomer.close();
+            if (!standing.isKnown()) {
+                throw new HttpError(503, "no broker answers, so no password can be checked");
+            }
+            return Optional.empty();
+        }
+        log.info("console sign-in user={} peer={}", credentials.accessKey(), peer.getHostAddress());
+        return Optional.of(sessions.open(token, credentials, newcomer));
+    }
+
+    private Optional<Desk> deskOf(Request request) {
+        Optional<String> authorization = authorization(request);
+        if (authorization.isPresent()) {
+            Optional<Credentials> given = BasicAuthorization.read(authorization.get());
+            return Optional.of(
+                    admit(request, given, given.map(BasicAuthorization::token).orElse("")));
+        }
+        return cookie.read(request)
+                .flatMap(sessions::use)
+                .or(() -> Optional.of(anonymous).filter(it -> !it.standing().requiresSignIn()));
+    }
+
+    /** Without users in the cluster, the header is meant for a proxy in front of the console. */
+    private Optional<String> authorization(Request request) {
+        return request.header("Authorization")
+                .filter(
+                        it ->
+                                isApi(request)
+                                        && cookie.read(request).isEmpty()
+                                        && anonymous.standing().knowsUsers());
+    }
+
+    private Response inLobby(Request request) {
+        String path = request.path();
+        if (path.equals(SignInPages.PATH)
+                || path.equals("/sign-out")
+                || path.startsWith("/assets/")) {
+            return lobby.handle(request);
+        }
+        if (isApi(request)
+                || !request.method().equals("GET")
+                || request.header("HX-Request").isPresent()) {
+            throw new HttpError(
+                    401,
+                    "this cluster has access control: sign in, or send your name and password as curl -u NAME does");
+        }
+        String next = Link.of(request).url();
+        return Response.redirect(
+                Link.to("sign-in").with("next", next.equals("/") ? "" : next).url());
+    }
+
+    private Response refusal(Request request, HttpError error) {
+        Response problem = Response.problem(error.status(), error.getMessage());
+        if (error.status() == 429) {
+            return problem.withHeader(
+                    "Retry-After", Long.toString(WrongPasswords.WINDOW.toSeconds()));
+        }
+        if (error.status() != 401) {
+            return problem;
+        }
+        // A browser would answer a challenge with a dialog of its own, and keep the password.
+        return isApi(request) && request.header("Cookie").isEmpty()
+                ? problem.withHeader("WWW-Authenticate", BasicAuthorization.CHALLENGE)
+                : problem.withHeader("HX-Refresh", "true");
+    }
+
+    private static boolean isApi(Request request) {
+        return request.path().startsWith("/api/");
+    }
+
+    private Desk desk(Credentials credentials) {
+        return new Desk(credentials, connect.apply(credentials), fanout, this::site);
+    }
+
+    private Site site(Desk desk) {
+        var site =
+                new Site(
+                        desk.admin().connections().nameServers().addresses(),
+                        request -> visitor(desk, request));
+        new SignInPages(site, this, cookie);
+        features.declare(site, desk.admin(), desk.roster());
+        return site;
+    }
+
+    private Visitor visitor(Desk desk, Request request) {
+        boolean maySignIn = anonymous.standing().knowsUsers();
+        if (!desk.credentials().isPresent()) {
+            return new Visitor(
+                    "", guard.policy(request), maySignIn, () -> !desk.standing().requiresSignIn());
+        }
+        String token =
+                cookie.read(request).orElseGet(() -> BasicAuthorization.token(desk.credentials()));
+        return new Visitor(
+                desk.credentials().accessKey(),
+                desk.standing().isHeldToRules() ? usersPolicy : guard.policy(request),
+                maySignIn,
+                () -> sessions.use(token).isPresent());
+    }
+
+    private void review() {
+        try {
+            anonymous.review();
+            firstReview.complete(null);
+            if (anonymous.standing().requiresSignIn()) {
+                anonymous.clear();
+            } else {
+                anonymous.site(); // its charts begin without a visitor
+            }
+            fanout.each(sessions.users(), this::review);
+            sessions.takeEnded().forEach(Desk::close);
+        } catch (RuntimeException e) { // the boundary of this thread
+            firstReview.complete(null);
+            if (!reviews.isShutdown()) {
+                log.warn("the console could not ask the brokers about its users", e);
+            }
+        }
+    }
+
+    private Standing review(Desk desk) {
+        Standing now = desk.review();
+        if (now.isKnown() && !now.admitsUser(anonymous.standing())) {
+            log.info(
+                    "console sessions ended, no broker accepts user={}",
+                    desk.credentials().accessKey());
+            sessions.endAll(desk);
+        }
+        return now;
+    }
+
+    private static Thread reviewThread(Runnable task) {
+        var thread = new Thread(task, "console-review");
+        thread.setDaemon(true);
+        return thread;
+    }
+}

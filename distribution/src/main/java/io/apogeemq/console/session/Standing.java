@@ -1,0 +1,124 @@
+package io.apogeemq.console.session;
+
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.client.admin.Inspections;
+import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.console.roster.Roster;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.guard.AccessMode;
+import io.apogeemq.remoting.protocol.guard.Identity;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * What the brokers make of one set of credentials, or of none.
+ *
+ * @param replies by broker name, of those that answered
+ */
+record Standing(Map<String, Reply> replies) {
+    static final Standing UNKNOWN = new Standing(Map.of());
+
+    /** Stands for the brokers if the NameServers refuse to name them. */
+    private static final String NAME_SERVERS = "";
+
+    /** What one broker says. */
+    enum Reply {
+        /** It takes no such requests. */
+        REFUSED,
+        /** It knows no users. */
+        OPEN,
+        /** It knows users, but takes this request from nobody in particular. */
+        TOLERATED,
+        /** It has verified the signature, but would let this user do more than the rules allow. */
+        VERIFIED,
+        /** It has verified the signature, and applies the rules. */
+        HELD_TO_RULES,
+        /** It has let the request pass but does not know it, like RocketMQ's. */
+        PASSED
+    }
+
+    /** @param user empty for nobody */
+    static Standing ask(AdminClient admin, Roster roster, String user) {
+        try {
+            return new Standing(
+                    roster
+                            .all()
+                            .ask(
+                                    broker ->
+                                            Map.entry(
+                                                    broker.brokerName(),
+                                                    reply(admin, broker, user)))
+                            .values()
+                            .stream()
+                            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+        } catch (MqException e) {
+            return Asked.isDenial(e) ? new Standing(Map.of(NAME_SERVERS, Reply.REFUSED)) : UNKNOWN;
+        }
+    }
+
+    boolean isKnown() {
+        return !replies.isEmpty();
+    }
+
+    /** Of nobody's standing. */
+    boolean requiresSignIn() {
+        return replies.containsValue(Reply.REFUSED);
+    }
+
+    /** Of nobody's standing. */
+    boolean knowsUsers() {
+        return requiresSignIn() || replies.containsValue(Reply.TOLERATED);
+    }
+
+    /** Of a user's standing: whether a broker vouches for it, in words, or by letting it pass where it refuses an unsigned request. */
+    boolean admitsUser(Standing nobody) {
+        return replies.containsValue(Reply.HELD_TO_RULES)
+                || replies.containsValue(Reply.VERIFIED)
+                || replies.keySet().stream()
+                        .anyMatch(
+                                name ->
+                                        replies.get(name) == Reply.PASSED
+                                                && nobody.replies.get(name) == Reply.REFUSED);
+    }
+
+    /** Of a user's standing: whether the console gives it nothing that its rules do not. */
+    boolean isHeldToRules() {
+        return replies.values().stream()
+                .allMatch(it -> it == Reply.HELD_TO_RULES || it == Reply.REFUSED);
+    }
+
+    private static Reply reply(AdminClient admin, BrokerNode broker, String user) {
+        try {
+            return reply(
+                    new Inspections(admin.connections(), Asked.TIMEOUT).identity(broker.address()),
+                    user);
+        } catch (BrokerRefusedException e) {
+            if (Asked.isDenial(e)) {
+                return Reply.REFUSED;
+            }
+            if (e.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+                return Reply.PASSED;
+            }
+            throw e;
+        }
+    }
+
+    private static Reply reply(Identity told, String user) {
+        boolean enforces = told.mode() == AccessMode.ENFORCING;
+        if (told.mode() == AccessMode.OFF) {
+            return Reply.OPEN;
+        }
+        if (user
+                .isEmpty()) { // also at a white address, which is the console's and not its
+                              // visitors'
+            return enforces ? Reply.REFUSED : Reply.TOLERATED;
+        }
+        if (!told.user().equals(user)) {
+            return Reply.TOLERATED;
+        }
+        return enforces && !told.isWhiteAddress() ? Reply.HELD_TO_RULES : Reply.VERIFIED;
+    }
+}
