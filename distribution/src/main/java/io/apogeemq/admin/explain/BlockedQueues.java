@@ -4,6 +4,7 @@ import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.common.topic.MessageQueue;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -40,6 +41,33 @@ final class BlockedQueues implements Check {
                                 queues.forEach(it -> findings.add(finding(group, it)));
                             }
                         });
+        group.stalls().stream()
+                .filter(it -> it.cause() == StalledQueue.Cause.LEASED)
+                .forEach(it -> findings.add(leased(group, it)));
+    }
+
+    private static Finding.Builder leased(GroupFacts group, StalledQueue blocked) {
+        MessageQueue queue = blocked.queue();
+        long offset = blocked.stall().queueOffset();
+        return Finding.of(
+                        Kind.BLOCKED_QUEUE,
+                        Severity.WARNING,
+                        group.about(blocked.broker()).inTopic(queue.topic()))
+                .variant("leased")
+                .position("queueId", queue.queueId())
+                .position("queueOffset", offset)
+                .millis("stalledMillis", blocked.stall().millis())
+                .count("behind", blocked.behind())
+                .command(
+                        "queryMsgByOffset",
+                        "-t",
+                        queue.topic(),
+                        "-b",
+                        queue.brokerName(),
+                        "-i",
+                        Integer.toString(queue.queueId()),
+                        "-o",
+                        Long.toString(offset));
     }
 
     private static Finding.Builder finding(GroupFacts group, StalledQueue blocked) {

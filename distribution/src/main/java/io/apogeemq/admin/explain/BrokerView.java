@@ -45,6 +45,11 @@ record BrokerView(
         return lags().stream().filter(it -> it.topic().equals(topic)).findAny();
     }
 
+    /** Then members own no queues of it, and the broker knows what they have. */
+    boolean isPopped(String topic) {
+        return lag(topic).filter(TopicLag::isPopping).isPresent();
+    }
+
     long behind(String topic) {
         return lag(topic).map(it -> it.lag().behind()).orElse(0L);
     }

@@ -56,7 +56,7 @@ final class DifferentSubscriptions implements Check {
             if (idsByFilter.size() > 1) {
                 findings.add(filters(group, topic, List.copyOf(idsByFilter.entrySet())));
             }
-            if (without != null && !group.isBroadcasting()) {
+            if (without != null && !group.isBroadcasting() && !group.pops(topic)) {
                 findings.add(
                         finding(group.about().inTopic(topic))
                                 .variant("topics")

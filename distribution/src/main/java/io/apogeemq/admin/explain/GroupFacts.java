@@ -96,6 +96,10 @@ record GroupFacts(
         return connected().filter(it -> it.messageModel() == MessageModel.BROADCASTING).isPresent();
     }
 
+    boolean pops(String topic) {
+        return brokers.stream().anyMatch(it -> it.isPopped(topic));
+    }
+
     /** Without the retry topic, which clients add on their own. */
     SortedMap<String, SubscriptionData> subscriptions() {
         SortedMap<String, SubscriptionData> all = new TreeMap<>();

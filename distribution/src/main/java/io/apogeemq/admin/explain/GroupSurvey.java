@@ -187,7 +187,8 @@ final class GroupSurvey {
             List<ClientConnection> members =
                     broker.connected().map(ConsumerConnection::connectionSet).orElse(List.of());
             boolean isNeeded =
-                    !StallCauses.stalled(broker, patienceMillis).isEmpty()
+                    StallCauses.stalled(broker, patienceMillis).keySet().stream()
+                                    .anyMatch(it -> !broker.isPopped(it.topic()))
                             || (broker.inspection().isUnsupported() && members.size() > 1);
             if (isNeeded) {
                 members.forEach(

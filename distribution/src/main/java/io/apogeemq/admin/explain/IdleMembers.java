@@ -25,6 +25,9 @@ final class IdleMembers implements Check {
                         .map(ClientConnection::clientId)
                         .distinct()
                         .count();
+        if (group.subscriptions().keySet().stream().anyMatch(group::pops)) {
+            return;
+        }
         group.subscriptions().keySet().stream()
                 .max(Comparator.comparingInt(group::readableQueues))
                 .filter(

@@ -35,7 +35,8 @@ final class QueuesNotPulled implements Check {
             List<StalledQueue> queues = notPulled(group, at);
             if (!queues.isEmpty()) {
                 findings.add(
-                        finding.names(
+                        finding.variant(at.broker().isPopped(at.topic()) ? "popped" : "")
+                                .names(
                                         "queueIds",
                                         queues.stream().map(it -> it.queue().queueId()).toList())
                                 .count(

@@ -96,6 +96,11 @@ final class StallCauses {
 
     private StalledQueue explain(
             BrokerView broker, MessageQueue queue, GroupInspection.Stall stall) {
+        if (broker.isPopped(queue.topic())) {
+            Cause cause = ofPopped(broker, queue, stall);
+            return new StalledQueue(
+                    broker, queue, stall, cause, Optional.empty(), Optional.empty());
+        }
         for (Asked<ConsumerRunningInfo> asked : reports.values()) {
             ProcessQueueInfo held = asked.answer().map(it -> it.mqTable().get(queue)).orElse(null);
             if (held == null || held.dropped()) {
@@ -121,6 +126,21 @@ final class StallCauses {
                 stall.isFilteredOut() ? Cause.FILTERED_OUT : withoutHolder(broker, queue),
                 Optional.empty(),
                 Optional.empty());
+    }
+
+    private Cause ofPopped(BrokerView broker, MessageQueue queue, GroupInspection.Stall stall) {
+        long leased =
+                broker.lag(queue.topic(), queue.queueId())
+                        .map(it -> it.lag().inFlight() + it.lag().waitingRetries().orElse(0))
+                        .orElse(0L);
+        if (stall.isFilteredOut()) {
+            return Cause.FILTERED_OUT;
+        }
+        boolean isBusy = movingBacklogs.stream().anyMatch(it -> it.topic().equals(queue.topic()));
+        if (broker.isOverQuota() || (isBusy && leased == 0)) {
+            return Cause.WAITING;
+        }
+        return leased > 0 ? Cause.LEASED : Cause.NOT_PULLED;
     }
 
     /** The threads of a slow member come to each of its queues only now and then. */

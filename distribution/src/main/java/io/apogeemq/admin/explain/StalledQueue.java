@@ -22,6 +22,8 @@ record StalledQueue(
     enum Cause {
         /** A member has the next message, and does not finish it. */
         BLOCKED,
+        /** A popped message is not acknowledged, and order or the limit of leases holds back the rest. */
+        LEASED,
         /** Its member is busy with the backlog of other queues. */
         WAITING,
         /** A client has its lock, and does not consume it. */

@@ -18,9 +18,12 @@ import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.FilterExpression;
+import io.apogeemq.client.consumer.LeasedMessage;
 import io.apogeemq.client.consumer.MessageListener;
 import io.apogeemq.client.consumer.PushConsumer;
+import io.apogeemq.client.consumer.SimpleConsumer;
 import io.apogeemq.client.rebalance.AllocationStrategy;
+import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.message.MessageExt;
@@ -495,6 +498,55 @@ class ExplainConsumerTest {
         Deadline.await(
                 () -> patient.admin().topics().route("Kept").queueDatas().get(0).perm() == 6,
                 () -> "still closed");
+    }
+
+    @Test
+    void membersThatPopNeedNoQueuesOfTheirOwnNorTheSameTopics() {
+        patient.createTopic("Jobs", 1);
+        patient.createTopic("Chores", 1);
+        for (String topic : List.of("Jobs", "Jobs", "Chores")) {
+            patient.start(
+                    patient.member("workers")
+                            .subscribe(topic)
+                            .pop()
+                            .listener(message -> ConsumeResult.SUCCESS));
+            patient.send(topic, 3);
+        }
+        Deadline.await(
+                () ->
+                        patient.admin().backlog().onBroker(broker.address(), "workers", "").stream()
+                                        .filter(it -> it.isPopping() && it.lag().behind() == 0)
+                                        .count()
+                                >= 2,
+                () -> "not consumed");
+
+        assertEquals(Verdict.HEALTHY, patient.explained("workers").verdict());
+    }
+
+    @Test
+    void aPoppedMessageHoldsUpItsOrderlyGroupAndThenNobodyReceives() throws InterruptedException {
+        patient.createTopic("Leased", 1);
+        patient.send("Leased", "poison");
+        patient.send("Leased", 2);
+        try (SimpleConsumer consumer =
+                SimpleConsumer.builder()
+                        .nameServers(servers.nameServers())
+                        .group("leasing")
+                        .subscribe("Leased")
+                        .consumeFrom(ConsumeFrom.CONSUME_FROM_FIRST_OFFSET)
+                        .invisibleTime(Duration.ofHours(1))
+                        .orderly()
+                        .build()) {
+            LeasedMessage first = consumer.receive(1, Deadline.LONG).get(0);
+
+            Finding finding = patient.found("leasing", Kind.BLOCKED_QUEUE);
+            assertSays(finding, "offset 0 ", "was popped", "3 messages behind");
+            patient.paste(finding);
+
+            consumer.ack(first);
+            Finding idle = patient.found("leasing", Kind.QUEUES_NOT_PULLED);
+            assertTrue(idle.remedy(Locale.ENGLISH).contains("call receive"));
+        }
     }
 
     @Test
