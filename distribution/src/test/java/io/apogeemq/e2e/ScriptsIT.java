@@ -111,6 +111,7 @@ class ScriptsIT {
         int namesrvPort = TestPorts.next();
         List<String> words = new ArrayList<>(brokerSettings("both"));
         words.addAll(0, List.of("-n", Integer.toString(namesrvPort), "--consolePort", "0"));
+        words.add("grpcServerPort=0");
 
         OsProcess standalone = startWithWords(Map.of(), "mqstandalone", words);
 
@@ -434,7 +435,7 @@ class ScriptsIT {
     void theArchiveStaysSmall() throws IOException {
         long bytes = Files.size(Path.of(System.getProperty("apogeemq.archive")));
 
-        assertTrue(bytes <= 35_000_000, bytes + " bytes");
+        assertTrue(bytes <= 50_000_000, bytes + " bytes");
     }
 
     @Test

@@ -3,11 +3,11 @@ package io.apogeemq.e2e.replication;
 import java.util.stream.Stream;
 
 /** Settings for tests in which a busy machine must not cause an election, or drop a slave. */
-final class Patience {
+public final class Patience {
     private Patience() {}
 
     /** These settings, behind limits that no healthy member reaches. */
-    static String[] with(String... settings) {
+    public static String[] with(String... settings) {
         return Stream.concat(
                         Stream.of(
                                 "controllerHeartBeatTimeoutMills=30000",

@@ -32,7 +32,6 @@ import java.util.function.Function;
  */
 final class Forwarding<T> {
     private static final int PAUSE_MILLIS = 100;
-    private static final long MAX_HOLD_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final Call call;
     private final Routes routes;
@@ -43,7 +42,6 @@ final class Forwarding<T> {
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private boolean hasFreshRoute;
     private boolean isHeld;
-    private long heldSinceNanos;
 
     Forwarding(
             Call call,
@@ -73,11 +71,11 @@ final class Forwarding<T> {
         route.whenComplete(
                 (found, failure) -> {
                     try {
-                        if (failure != null) {
-                            fail(failure);
-                        } else if (call.isOver()) {
+                        if (call.isOver()) {
                             fail(new Refusal(Code.REQUEST_TIMEOUT, "the client has left"));
-                        } else if (found.isAbsent()) {
+                        } else if (failure != null) {
+ hold(Statuses.refusal(failure));
+} else if (found.isAbsent()) {
                             refuseAbsentTopic();
                         } else {
                             send(found);
@@ -177,12 +175,8 @@ final class Forwarding<T> {
     private void hold(Refusal reason) {
         routes.fresh(topic);
         int pauseMillis = isHeld ? PAUSE_MILLIS : 0; // another broker may take it at once
-        if (!isHeld) {
-            isHeld = true;
-            heldSinceNanos = System.nanoTime();
-        }
-        if (call.millisLeft() <= 2L * pauseMillis
-                || System.nanoTime() - heldSinceNanos > MAX_HOLD_NANOS) {
+        isHeld = true;
+ if (call.millisLeft() <= 2L * pauseMillis) {
             fail(reason);
         } else {
             call.ioThread().schedule(this::start, pauseMillis, TimeUnit.MILLISECONDS);

@@ -21,6 +21,7 @@ import java.util.function.Supplier;
  */
 public final class NameServers {
     private static final Duration TIMEOUT = Duration.ofSeconds(1); // SDKs wait for three
+    private static final Duration TIMEOUT_OF_LAST = Duration.ofSeconds(5);
     private static final TopicRouteData NO_BROKERS = TopicRouteData.of(List.of(), List.of());
 
     private final Supplier<List<String>> addresses;
@@ -58,7 +59,7 @@ public final class NameServers {
             return caller.call(
                             all.get(index),
                             RemotingCommand.request(RequestCode.GET_ROUTEINFO_BY_TOPIC, header),
-                            TIMEOUT)
+                            asked + 1 < all.size() ? TIMEOUT : TIMEOUT_OF_LAST)
                     .thenApply(NameServers::read)
                     .handle(
                             (route, failure) -> {

@@ -31,8 +31,8 @@ import java.util.concurrent.TimeUnit;
  * it ends. It carries the commands of masters only after a broker has accepted its signature.
  */
 public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.Commands {
-    /** SDKs wait three seconds for their settings. */
-    private static final Duration PATIENCE = Duration.ofMillis(2800);
+    /** A starting SDK gives up sooner, but one that has reconnected can still use a late answer. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     /** Brokers wait ten seconds for what they have asked. */
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(9);

@@ -1,0 +1,214 @@
+package io.apogeemq.grpc;
+
+import apache.rocketmq.v2.AckMessageRequest;
+import org.junit.jupiter.api.AfterEach;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
+import io.apogeemq.remoting.protocol.route.BrokerData;
+import com.google.protobuf.ByteString;
+import apache.rocketmq.v2.Code;
+import java.util.Collections;
+import io.apogeemq.remoting.command.CommandHeader;
+import java.util.concurrent.CompletableFuture;
+import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.transport.ConnectionOptions;
+import java.util.function.Consumer;
+import java.util.concurrent.CopyOnWriteArrayList;
+import io.apogeemq.common.access.Credentials;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.time.Duration;
+import io.apogeemq.remoting.transport.EventLoops;
+import io.apogeemq.remoting.protocol.Forwarded;
+import io.apogeemq.remoting.server.InFlightLimits;
+import java.net.InetSocketAddress;
+import java.util.List;
+import io.grpc.ManagedChannel;
+import java.util.Map;
+import apache.rocketmq.v2.Message;
+import apache.rocketmq.v2.MessagingServiceGrpc;
+import io.grpc.Metadata;
+import io.grpc.netty.NettyChannelBuilder;
+import java.util.Objects;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.apogeemq.remoting.server.ProcessorTable;
+import io.apogeemq.remoting.protocol.route.QueueData;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.server.RemotingServer;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.server.RequestProcessor;
+import apache.rocketmq.v2.Resource;
+import io.apogeemq.remoting.code.ResponseCode;
+import apache.rocketmq.v2.SendMessageRequest;
+import io.apogeemq.remoting.server.ServerConfig;
+import apache.rocketmq.v2.Status;
+import apache.rocketmq.v2.SystemProperties;
+import org.junit.jupiter.api.Test;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
+import io.apogeemq.remoting.protocol.route.TopicRouteData;
+import java.util.TreeMap;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.awaitility.Awaitility.await;
+import io.grpc.stub.MetadataUtils;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** What is sent again and what is not, against one scripted server that is name server and master. */
+class ForwardingTest {
+    private static final Duration LONG = Duration.ofSeconds(90);
+
+    /** Nothing listens there, nor could a test that asks for any free port. */
+    private static final String DEAD = "127.0.0.1:1";
+
+    private final EventLoops loops = new EventLoops("test-io", 2, EventLoops.Transport.AUTO);
+    private final Queue<Consumer<Reply>> script = new ConcurrentLinkedQueue<>();
+    private final List<Forwarded> senders = new CopyOnWriteArrayList<>();
+    private final AtomicInteger routeQuestions = new AtomicInteger();
+    private volatile String master;
+    private RemotingServer server;
+    private Gateway gateway;
+    private ManagedChannel channel;
+
+    @BeforeEach
+    void start() {
+        RequestProcessor settings =
+                (request, reply) -> reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, TopicConfigJson.toJson(TopicConfig.named("T"))));
+        ProcessorTable requests =
+                ProcessorTable.builder()
+                        .on(RequestCode.GET_ROUTEINFO_BY_TOPIC, (request, reply) -> route(reply))
+                        .on(RequestCode.GET_TOPIC_CONFIG, settings)
+                        .on(RequestCode.SEND_MESSAGE_V2, this::play)
+                        .on(RequestCode.ACK_MESSAGE, this::play)
+                        .build();
+        var config = new ServerConfig("127.0.0.1", List.of(0), 100, InFlightLimits.DEFAULT, ConnectionOptions.DEFAULT);
+        server = new RemotingServer(config, loops, requests, ConnectionListener.NONE);
+        server.start();
+        master = address();
+        gateway =
+                new Gateway(
+                        new GatewayConfig(new InetSocketAddress("127.0.0.1", 0), 1024, "127.0.0.1:2", address(), () -> List.of(DEAD, address()), Credentials.NONE),
+                        loops);
+        gateway.start(); // the first call waits in the backlog
+        channel = NettyChannelBuilder.forAddress(new InetSocketAddress("127.0.0.1", gateway.port())).usePlaintext().build();
+    }
+
+    @AfterEach
+    void stop() {
+        channel.shutdownNow();
+        gateway.close();
+        server.close();
+        loops.close();
+    }
+
+    @Test
+    void aSendThatWasNotTakenIsHeldUntilItIs() {
+        script.add(reply -> reply.fail(ResponseCode.SERVICE_NOT_AVAILABLE, "a slave"));
+        script.add(reply -> reply.fail(ResponseCode.SERVICE_NOT_AVAILABLE, "a slave"));
+
+        assertEquals(Code.OK, send().getCode());
+        assertEquals(Collections.nCopies(3, new Forwarded("127.0.0.1", "", "", "")), senders);
+    }
+
+    @Test
+    void aSendWaitsForTheNextMaster() {
+        master = DEAD;
+        CompletableFuture<Status> sent = CompletableFuture.supplyAsync(this::send, task -> new Thread(task).start());
+        await().atMost(LONG).until(() -> routeQuestions.get() >= 3);
+
+        master = address();
+
+        assertEquals(Code.OK, sent.join().getCode());
+        assertEquals(1, senders.size());
+    }
+
+    @Test
+    void reachesItsOwnBrokerBehindAMappedPort() {
+        master = "127.0.0.1:2";
+
+        assertEquals(Code.OK, send().getCode());
+    }
+
+    @Test
+    void aSendThatMayBeStoredIsNotRepeated() {
+        script.add(reply -> reply.connection().close());
+
+        Status status = send();
+
+        assertEquals(Code.PROXY_TIMEOUT, status.getCode());
+        assertTrue(status.getMessage().contains("may have done"), status::getMessage);
+        assertEquals(1, senders.size());
+    }
+
+    @Test
+    void anAcknowledgementIsRepeated() {
+        script.add(reply -> reply.connection().close());
+        AckMessageRequest.Builder request = AckMessageRequest.newBuilder().setGroup(named("G")).setTopic(named("T"));
+        request.addEntriesBuilder().setReceiptHandle("0 0 0 0 0 a 0 0 0");
+
+        assertEquals(Code.OK, stub().ackMessage(request.build()).getStatus().getCode());
+        assertEquals(2, senders.size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, INTERNAL_SERVER_ERROR",
+        "2, TOO_MANY_REQUESTS",
+        "10, MASTER_PERSISTENCE_TIMEOUT",
+        "11, HA_NOT_AVAILABLE",
+        "12, SLAVE_PERSISTENCE_TIMEOUT",
+        "13, BAD_REQUEST"
+    })
+    void passesOnWhatTheMasterSays(int responseCode, Code code) {
+        script.add(reply -> reply.fail(responseCode, "in the master's words"));
+
+        assertEquals(new Refusal(code, "in the master's words").status(), send());
+        assertEquals(1, senders.size());
+    }
+
+    private void play(RemotingCommand request, Reply reply) {
+        senders.add(Forwarded.read(request.fields()).orElseThrow());
+        Objects.requireNonNullElse(script.poll(), (Consumer<Reply>) ForwardingTest::succeed).accept(reply);
+    }
+
+    private static void succeed(Reply reply) {
+        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, CommandHeader.EMPTY));
+    }
+
+    private void route(Reply reply) {
+        var route =
+                TopicRouteData.of(
+                        List.of(new QueueData("a", 1, 1, QueuePermission.READ_WRITE, 0)),
+                        List.of(BrokerData.of("C", "a", new TreeMap<>(Map.of(0L, master, 1L, address())))));
+        routeQuestions.incrementAndGet();
+        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, route.toJson()));
+    }
+
+    private String address() {
+        return "127.0.0.1:" + server.port();
+    }
+
+    private Status send() {
+        Message.Builder message =
+                Message.newBuilder()
+                        .setTopic(named("T"))
+                        .setBody(ByteString.copyFromUtf8("x"))
+                        .setSystemProperties(SystemProperties.newBuilder().setMessageId("id"));
+        return stub().sendMessage(SendMessageRequest.newBuilder().addMessages(message).build()).getStatus();
+    }
+
+    private MessagingServiceGrpc.MessagingServiceBlockingStub stub() {
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("x-mq-client-id", Metadata.ASCII_STRING_MARSHALLER), "test");
+        return MessagingServiceGrpc.newBlockingStub(channel)
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .withDeadlineAfter(LONG);
+    }
+
+    private static Resource named(String name) {
+        return Resource.newBuilder().setName(name).build();
+    }
+}

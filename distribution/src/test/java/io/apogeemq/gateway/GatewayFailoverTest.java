@@ -1,0 +1,77 @@
+package io.apogeemq.gateway;
+
+import io.apogeemq.broker.BrokerServer;
+import apache.rocketmq.v2.Code;
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.grpc.Gateway;
+import java.util.List;
+import apache.rocketmq.v2.Message;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import io.apogeemq.grpc.message.Times;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static io.apogeemq.gateway.Stubs.assertCode;
+import static io.apogeemq.gateway.Stubs.assertRefused;
+import static io.apogeemq.gateway.Stubs.bodies;
+import static io.apogeemq.gateway.Stubs.handle;
+import static io.apogeemq.gateway.Stubs.message;
+import static io.apogeemq.gateway.Stubs.named;
+import static io.apogeemq.gateway.Stubs.receiving;
+import static io.apogeemq.gateway.Stubs.meanwhile;
+import static io.apogeemq.gateway.Stubs.soon;
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.replication.Patience;
+
+/** Masters that come and go behind a gateway that stays, and a gateway that stops. */
+class GatewayFailoverTest {
+    @TempDir Path directory;
+
+    @Test
+    void aSlaveServesClientsAndGoesOnAsTheMaster() {
+        try (var cluster = new GatewayCluster(directory, Credentials.NONE)) {
+            String[] settings = Patience.with(GatewayCluster.ANY_GRPC_PORT);
+            BrokerServer first = cluster.servers.startElected("first", settings);
+            cluster.servers.awaitMaster(first, 0);
+            BrokerServer second = cluster.servers.startElected("second", settings);
+            cluster.servers.awaitSuccessor(first);
+            cluster.topic("T", 1, first);
+            try (var client = new Stubs(cluster.gatewayOf(second))) {
+                client.send(message("T", "before"));
+
+                cluster.servers.stop("first");
+                // The first may meet the closed connection, and an SDK would repeat it.
+                int attempts = client.trySend(message("T", "during")).getCode() == Code.OK ? 1 : 2;
+                if (attempts == 2) {
+                    client.send(message("T", "during"));
+                }
+
+                List<Message> got = client.receive(receiving("G", "T", "group"), 2);
+                assertEquals(List.of("before", "during"), bodies(got));
+                assertCode(Code.OK, client.ack("G", "T", handle(got.get(0)), handle(got.get(1))).getStatus());
+            }
+        }
+    }
+
+    @Test
+    void aGatewayThatStopsEndsWaitingCallsWell() throws InterruptedException {
+        try (var cluster = new GatewayCluster(directory, Credentials.NONE)) {
+            BrokerServer broker = cluster.master("a");
+            cluster.topic("T", 1, broker);
+            Gateway gateway = cluster.gatewayOf(broker);
+            try (var client = new Stubs(gateway)) {
+                client.route("T"); // connects
+                var waiting = client.call().receiveMessage(receiving("G", "T", "a").setLongPollingTimeout(Times.duration(60_000)).build());
+                Stubs.TelemetryStream stream = client.asConsumer("G", "T");
+                stream.next();
+                client.route("T"); // on the same connection, so the others have arrived
+
+                gateway.close();
+
+                assertCode(Code.MESSAGE_NOT_FOUND, waiting.next().getStatus());
+                assertTrue(stream.awaitEnd().isOk());
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.apogeemq.server;
+
+import java.util.ArrayList;
+import io.apogeemq.remoting.transport.EventLoops;
+import io.apogeemq.broker.config.GrpcKeys;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.nio.file.Path;
+import io.apogeemq.remoting.server.PortUnavailable;
+import java.net.ServerSocket;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assumptions.abort;
+import io.apogeemq.e2e.replication.BrokerGroup;
+
+/** What a port that is taken does to the start. */
+class GrpcStartTest {
+    @TempDir Path directory;
+    private final List<String> warnings = new ArrayList<>();
+
+    @Test
+    void theUsualPortIsOnlyMissedByWhoAskedForIt() throws IOException {
+        try (ServerSocket taken = new ServerSocket()) {
+            try {
+                taken.bind(new InetSocketAddress("127.0.0.1", GrpcKeys.USUAL_PORT));
+            } catch (IOException e) {
+                abort("another process has the port, and may free it at any time");
+            }
+
+            assertEquals(Optional.empty(), start(false));
+            assertTrue(warnings.get(0).contains("grpcServerPort"), warnings::toString);
+            assertThrows(PortUnavailable.class, () -> start(true));
+        }
+    }
+
+    @Test
+    void aChosenPortMustBeFree() throws IOException {
+        try (var taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            assertThrows(PortUnavailable.class, () -> start(false, "grpcServerPort=" + taken.getLocalPort()));
+        }
+    }
+
+    private Optional<String> start(boolean isDemanded, String... settings) {
+        try (var loops = new EventLoops("test-io", 1, EventLoops.Transport.AUTO);
+                var servers = new BrokerGroup(directory);
+                var parts = new Parts()) {
+            return GrpcStart.start(parts, servers.start("a", settings), loops, isDemanded, warnings::add);
+        }
+    }
+}
