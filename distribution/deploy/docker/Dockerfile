@@ -24,6 +24,6 @@ WORKDIR /var/lib/apogeemq
 VOLUME /var/lib/apogeemq
 
 # NameServer, controller; broker (VIP channel, clients, slaves); metrics and health of the three; console.
-EXPOSE 9876 9878 10909 10911 10912 5557 5558 5559 8280
+EXPOSE 9876 9878 10909 10911 10912 8081 5557 5558 5559 8280
 
 CMD ["mqstandalone"]

@@ -1,41 +1,5 @@
 package io.apogeemq.gateway;
 
-import apache.rocketmq.v2.AckMessageResponse;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import io.apogeemq.broker.BrokerServer;
-import com.google.protobuf.ByteString;
-import apache.rocketmq.v2.ChangeInvisibleDurationResponse;
-import apache.rocketmq.v2.ClientType;
-import apache.rocketmq.v2.Code;
-import java.util.Collections;
-import io.apogeemq.common.message.CompressionType;
-import io.apogeemq.common.access.Credentials;
-import java.time.Duration;
-import apache.rocketmq.v2.Encoding;
-import java.util.zip.GZIPOutputStream;
-import io.apogeemq.grpc.Gateway;
-import apache.rocketmq.v2.GetOffsetRequest;
-import java.io.IOException;
-import java.util.List;
-import apache.rocketmq.v2.Message;
-import apache.rocketmq.v2.MessagingServiceGrpc;
-import io.grpc.Metadata;
-import java.nio.file.Path;
-import io.apogeemq.client.producer.Producer;
-import apache.rocketmq.v2.Publishing;
-import apache.rocketmq.v2.QueryRouteRequest;
-import apache.rocketmq.v2.SendMessageRequest;
-import apache.rocketmq.v2.Settings;
-import io.grpc.StatusRuntimeException;
-import apache.rocketmq.v2.TelemetryCommand;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import io.apogeemq.grpc.message.Times;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static io.apogeemq.gateway.Stubs.assertCode;
 import static io.apogeemq.gateway.Stubs.assertRefused;
 import static io.apogeemq.gateway.Stubs.bodies;
@@ -43,16 +7,53 @@ import static io.apogeemq.gateway.Stubs.handle;
 import static io.apogeemq.gateway.Stubs.message;
 import static io.apogeemq.gateway.Stubs.named;
 import static io.apogeemq.gateway.Stubs.receiving;
-import static io.apogeemq.gateway.Stubs.meanwhile;
-import static io.apogeemq.gateway.Stubs.soon;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import apache.rocketmq.v2.AckMessageResponse;
+import apache.rocketmq.v2.ChangeInvisibleDurationResponse;
+import apache.rocketmq.v2.ClientType;
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Encoding;
+import apache.rocketmq.v2.GetOffsetRequest;
+import apache.rocketmq.v2.Message;
+import apache.rocketmq.v2.MessagingServiceGrpc;
+import apache.rocketmq.v2.Publishing;
+import apache.rocketmq.v2.QueryRouteRequest;
+import apache.rocketmq.v2.SendMessageRequest;
+import apache.rocketmq.v2.Settings;
+import apache.rocketmq.v2.TelemetryCommand;
+import com.google.protobuf.ByteString;
+import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.message.CompressionType;
 import io.apogeemq.e2e.Deadline;
+import io.apogeemq.grpc.Gateway;
+import io.apogeemq.grpc.message.Times;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that send what no SDK would, or stop half way. A well-behaved one must notice nothing. */
 class GatewayBadInputTest {
     private static final int MIB = 1024 * 1024;
-    private static final String SEND = MessagingServiceGrpc.getSendMessageMethod().getFullMethodName();
-    private static final String RECEIVE = MessagingServiceGrpc.getReceiveMessageMethod().getFullMethodName();
+    private static final String SEND =
+            MessagingServiceGrpc.getSendMessageMethod().getFullMethodName();
+    private static final String RECEIVE =
+            MessagingServiceGrpc.getReceiveMessageMethod().getFullMethodName();
 
     @TempDir static Path directory;
     private static GatewayCluster cluster;
@@ -75,7 +76,8 @@ class GatewayBadInputTest {
             bystander.send(message("T", "still there"));
         }
         client.close();
-        Deadline.await(() -> gateway.bytesInUse() == 0, () -> gateway.bytesInUse() + " bytes in use");
+        Deadline.await(
+                () -> gateway.bytesInUse() == 0, () -> gateway.bytesInUse() + " bytes in use");
     }
 
     @AfterAll
@@ -88,15 +90,31 @@ class GatewayBadInputTest {
         cluster.topic("Leased", 1, broker);
         String id = client.send(message("Leased", "x")).getMessageId();
         var request = receiving("G", "Leased", "a");
-        String expired = handle(client.receive(request.clone().setInvisibleDuration(Times.duration(1)), 1).get(0));
+        String expired =
+                handle(
+                        client.receive(request.clone().setInvisibleDuration(Times.duration(1)), 1)
+                                .get(0));
         String valid = handle(client.receive(request, 1).get(0));
 
-        for (String bad : List.of(expired, "", "forged", "0 0 0 0 0 a 0 0 0", "0 0 0 0 0 nobody 0 0 0", "0 0 0 0 0 a 99 0 0", "0 0 0 0 0 a 0 -7 -7", "0 0 0 0 9 a 0 0 0", "9".repeat(100_000))) {
+        for (String bad :
+                List.of(
+                        expired,
+                        "",
+                        "forged",
+                        "0 0 0 0 0 a 0 0 0",
+                        "0 0 0 0 0 nobody 0 0 0",
+                        "0 0 0 0 0 a 99 0 0",
+                        "0 0 0 0 0 a 0 -7 -7",
+                        "0 0 0 0 9 a 0 0 0",
+                        "9".repeat(100_000))) {
             assertCode(Code.INVALID_RECEIPT_HANDLE, client.ack("G", "Leased", bad).getStatus());
-            assertCode(Code.INVALID_RECEIPT_HANDLE, client.change("G", "Leased", bad, 1000).getStatus());
+            assertCode(
+                    Code.INVALID_RECEIPT_HANDLE,
+                    client.change("G", "Leased", bad, 1000).getStatus());
             assertCode(Code.INVALID_RECEIPT_HANDLE, client.deadLetter("G", "Leased", bad, id));
         }
-        ChangeInvisibleDurationResponse tooLong = client.change("G", "Leased", valid, Duration.ofDays(1).toMillis());
+        ChangeInvisibleDurationResponse tooLong =
+                client.change("G", "Leased", valid, Duration.ofDays(1).toMillis());
         AckMessageResponse mixed = client.ack("G", "Leased", expired, valid);
 
         assertRefused(Code.ILLEGAL_INVISIBLE_TIME, "12 hours", tooLong.getStatus());
@@ -112,10 +130,20 @@ class GatewayBadInputTest {
 
         client.send(withBody("Large", 4 * MIB));
 
-        assertEquals(4 * MIB, client.receive(receiving("G", "Large", "a"), 1).get(0).getBody().size());
-        assertRefused(Code.MESSAGE_BODY_TOO_LARGE, "maxMessageSize", client.trySend(withBody("Large", 4 * MIB + 1)));
-        assertRefused(Code.MESSAGE_BODY_TOO_LARGE, "fewer", client.trySend(withBody("Large", 2 * MIB), withBody("Large", 2 * MIB)));
-        var failure = assertThrows(StatusRuntimeException.class, () -> client.trySend(withBody("Large", 6 * MIB)));
+        assertEquals(
+                4 * MIB, client.receive(receiving("G", "Large", "a"), 1).get(0).getBody().size());
+        assertRefused(
+                Code.MESSAGE_BODY_TOO_LARGE,
+                "maxMessageSize",
+                client.trySend(withBody("Large", 4 * MIB + 1)));
+        assertRefused(
+                Code.MESSAGE_BODY_TOO_LARGE,
+                "fewer",
+                client.trySend(withBody("Large", 2 * MIB), withBody("Large", 2 * MIB)));
+        var failure =
+                assertThrows(
+                        StatusRuntimeException.class,
+                        () -> client.trySend(withBody("Large", 6 * MIB)));
         assertEquals(io.grpc.Status.Code.RESOURCE_EXHAUSTED, failure.getStatus().getCode());
         assertTrue(failure.getMessage().contains("maximum size"), failure::getMessage);
     }
@@ -126,23 +154,36 @@ class GatewayBadInputTest {
         try (var out = new GZIPOutputStream(member)) {
             out.write(new byte[MIB]);
         }
-        ByteString twoGigabytes = ByteString.copyFrom(Collections.nCopies(2048, member.toByteString()));
+        ByteString twoGigabytes =
+                ByteString.copyFrom(Collections.nCopies(2048, member.toByteString()));
         Message.Builder packed = message("T", "", it -> it.setBodyEncoding(Encoding.GZIP));
 
-        assertRefused(Code.MESSAGE_BODY_TOO_LARGE, "unpacks", client.trySend(packed.setBody(twoGigabytes)));
-        assertCode(Code.MESSAGE_CORRUPTED, client.trySend(packed.setBody(ByteString.copyFromUtf8("not packed"))));
+        assertRefused(
+                Code.MESSAGE_BODY_TOO_LARGE,
+                "unpacks",
+                client.trySend(packed.setBody(twoGigabytes)));
+        assertCode(
+                Code.MESSAGE_CORRUPTED,
+                client.trySend(packed.setBody(ByteString.copyFromUtf8("not packed"))));
     }
 
     @Test
     void aStoredBodyThatUnpacksToTooMuchGoesToTheDeadLetters() {
         cluster.topic("Bombed", 1, broker);
         try (Producer producer =
-                Producer.builder().group("P").nameServers(cluster.servers.nameServers()).compression(CompressionType.ZSTD).maxMessageSize(32 * MIB).build()) {
+                Producer.builder()
+                        .group("P")
+                        .nameServers(cluster.servers.nameServers())
+                        .compression(CompressionType.ZSTD)
+                        .maxMessageSize(32 * MIB)
+                        .build()) {
             producer.send(io.apogeemq.common.message.Message.of("Bombed", new byte[17 * MIB]));
         }
         client.send(message("Bombed", "behind it"));
 
-        assertEquals(List.of("behind it"), bodies(client.receive(receiving("Victims", "Bombed", "a"), 1)));
+        assertEquals(
+                List.of("behind it"),
+                bodies(client.receive(receiving("Victims", "Bombed", "a"), 1)));
         cluster.awaitStored("%DLQ%Victims", 1);
     }
 
@@ -171,14 +212,25 @@ class GatewayBadInputTest {
         var request = receiving("Cancellers", "Cancelled", "a");
         try (var raw = new RawHttp2(gateway)) {
             raw.awaitHeaders(raw.call(RECEIVE, request.build().toByteArray()));
-            int waiting = raw.call(RECEIVE, request.clone().setLongPollingTimeout(Times.duration(60_000)).build().toByteArray());
-            raw.awaitHeaders(raw.call(RECEIVE, request.build().toByteArray())); // so the first is at the master
+            int waiting =
+                    raw.call(
+                            RECEIVE,
+                            request.clone()
+                                    .setLongPollingTimeout(Times.duration(60_000))
+                                    .build()
+                                    .toByteArray());
+            raw.awaitHeaders(
+                    raw.call(
+                            RECEIVE,
+                            request.build().toByteArray())); // so the first is at the master
             raw.reset(waiting);
             raw.awaitHeaders(raw.call(RECEIVE, request.build().toByteArray()));
 
             client.send(message("Cancelled", "x"));
 
-            assertEquals(1, client.receive(request, 1).get(0).getSystemProperties().getDeliveryAttempt());
+            assertEquals(
+                    1,
+                    client.receive(request, 1).get(0).getSystemProperties().getDeliveryAttempt());
         }
     }
 
@@ -206,10 +258,14 @@ class GatewayBadInputTest {
                 hog.beginRequest(hog.open(SEND), 5 * MIB, 4 * MIB);
                 sent++;
                 most = Math.max(most, gateway.bytesInUse());
-                assertTrue(4L * MIB * sent < Runtime.getRuntime().maxMemory() / 4, "nothing is refused");
+                assertTrue(
+                        4L * MIB * sent < Runtime.getRuntime().maxMemory() / 4,
+                        "nothing is refused");
             }
 
-            assertTrue(most <= Math.max(10 * MIB, Runtime.getRuntime().maxMemory() / 9), most + " bytes");
+            assertTrue(
+                    most <= Math.max(10 * MIB, Runtime.getRuntime().maxMemory() / 9),
+                    most + " bytes");
             client.send(withBody("T", MIB));
         }
     }
@@ -218,7 +274,10 @@ class GatewayBadInputTest {
     void aTelemetryStreamThatIsNeverReadTakesBoundedMemory() throws IOException {
         byte[] settings =
                 TelemetryCommand.newBuilder()
-                        .setSettings(Settings.newBuilder().setPublishing(Publishing.getDefaultInstance()).putClientProperties("echoed", "x".repeat(10_000)))
+                        .setSettings(
+                                Settings.newBuilder()
+                                        .setPublishing(Publishing.getDefaultInstance())
+                                        .putClientProperties("echoed", "x".repeat(10_000)))
                         .build()
                         .toByteArray();
         try (var deaf = RawHttp2.withoutWindow(gateway)) {
@@ -235,26 +294,50 @@ class GatewayBadInputTest {
     @Test
     void refusesRequestsThatAreNoneOrAllStructure() {
         SendMessageRequest.Builder manyKeys = Stubs.request(message("T", "x")).toBuilder();
-        manyKeys.getMessagesBuilder(0).getSystemPropertiesBuilder().addAllKeys(Collections.nCopies(400_000, "k"));
+        manyKeys.getMessagesBuilder(0)
+                .getSystemPropertiesBuilder()
+                .addAllKeys(Collections.nCopies(400_000, "k"));
         var send = MessagingServiceGrpc.getSendMessageMethod();
-        var asRoute = send.toBuilder(MessagingServiceGrpc.getQueryRouteMethod().getRequestMarshaller(), send.getResponseMarshaller()).build();
+        var asRoute =
+                send.toBuilder(
+                                MessagingServiceGrpc.getQueryRouteMethod().getRequestMarshaller(),
+                                send.getResponseMarshaller())
+                        .build();
         var noSend = QueryRouteRequest.newBuilder().setTopic(named("not a message")).build();
 
         assertCode(Code.PAYLOAD_TOO_LARGE, client.call().sendMessage(manyKeys.build()).getStatus());
-        assertCode(Code.BAD_REQUEST, ClientCalls.blockingUnaryCall(client.channel, asRoute, client.call().getCallOptions(), noSend).getStatus());
+        assertCode(
+                Code.BAD_REQUEST,
+                ClientCalls.blockingUnaryCall(
+                                client.channel, asRoute, client.call().getCallOptions(), noSend)
+                        .getStatus());
         assertCode(Code.MESSAGE_CORRUPTED, client.trySend());
         assertCode(Code.MESSAGE_CORRUPTED, client.trySend(message("T", "x"), message("U", "x")));
-        assertCode(Code.BAD_REQUEST, client.receive(receiving("G", "T", "a").setBatchSize(0)).status());
-        assertCode(Code.ILLEGAL_INVISIBLE_TIME, client.receive(receiving("G", "T", "a").clearInvisibleDuration()).status());
+        assertCode(
+                Code.BAD_REQUEST,
+                client.receive(receiving("G", "T", "a").setBatchSize(0)).status());
+        assertCode(
+                Code.ILLEGAL_INVISIBLE_TIME,
+                client.receive(receiving("G", "T", "a").clearInvisibleDuration()).status());
         assertCode(Code.ILLEGAL_CONSUMER_GROUP, client.receive(receiving("", "T", "a")).status());
         assertCode(Code.NOT_FOUND, client.receive(receiving("G", "T", "nobody")).status());
-        assertCode(Code.ILLEGAL_ACCESS_POINT, client.call().queryRoute(QueryRouteRequest.newBuilder().setTopic(named("T")).build()).getStatus());
+        assertCode(
+                Code.ILLEGAL_ACCESS_POINT,
+                client.call()
+                        .queryRoute(QueryRouteRequest.newBuilder().setTopic(named("T")).build())
+                        .getStatus());
     }
 
     @Test
     void saysWhatIsNotOffered() throws InterruptedException {
-        var failure = assertThrows(StatusRuntimeException.class, () -> client.call().getOffset(GetOffsetRequest.getDefaultInstance()));
-        Stubs.TelemetryStream lite = client.new TelemetryStream(Settings.newBuilder().setClientType(ClientType.LITE_PUSH_CONSUMER));
+        var failure =
+                assertThrows(
+                        StatusRuntimeException.class,
+                        () -> client.call().getOffset(GetOffsetRequest.getDefaultInstance()));
+        Stubs.TelemetryStream lite =
+                client
+                .new TelemetryStream(
+                        Settings.newBuilder().setClientType(ClientType.LITE_PUSH_CONSUMER));
 
         assertEquals(io.grpc.Status.Code.UNIMPLEMENTED, failure.getStatus().getCode());
         assertTrue(failure.getMessage().contains("GetOffset"), failure::getMessage);

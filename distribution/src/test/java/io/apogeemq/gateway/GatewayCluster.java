@@ -1,24 +1,25 @@
 package io.apogeemq.gateway;
 
-import io.apogeemq.client.admin.AdminClient;
-import java.util.ArrayList;
-import io.apogeemq.broker.BrokerServer;
-import io.apogeemq.common.access.Credentials;
-import io.apogeemq.remoting.transport.EventLoops;
-import io.apogeemq.grpc.Gateway;
-import io.apogeemq.server.GrpcStart;
-import java.util.List;
-import java.util.Map;
-import io.apogeemq.common.message.MessageExt;
-import java.nio.file.Path;
-import io.apogeemq.common.topic.QueuePermission;
-import java.util.stream.Stream;
-import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.client.admin.TopicReader;
-import java.util.TreeMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.TopicReader;
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.replication.BrokerGroup;
+import io.apogeemq.grpc.Gateway;
+import io.apogeemq.remoting.transport.EventLoops;
+import io.apogeemq.server.GrpcStart;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** A name server, brokers, and gateways beside some of them. */
 final class GatewayCluster implements AutoCloseable {
@@ -37,7 +38,9 @@ final class GatewayCluster implements AutoCloseable {
     /** Starts the only broker of this name. */
     BrokerServer master(String name, String... settings) {
         return servers.start(
-                name, Stream.concat(Stream.of("brokerName=" + name, ANY_GRPC_PORT), Stream.of(settings)).toArray(String[]::new));
+                name,
+                Stream.concat(Stream.of("brokerName=" + name, ANY_GRPC_PORT), Stream.of(settings))
+                        .toArray(String[]::new));
     }
 
     Gateway gatewayOf(BrokerServer broker) {
@@ -54,7 +57,11 @@ final class GatewayCluster implements AutoCloseable {
     String topic(TopicConfig topic, BrokerServer... masters) {
         Stream.of(masters).forEach(master -> admin.topics().update(master.address(), topic));
         Deadline.await(
-                () -> admin.topics().findRoute(topic.topicName()).filter(it -> it.queueDatas().size() == masters.length).isPresent(),
+                () ->
+                        admin.topics()
+                                .findRoute(topic.topicName())
+                                .filter(it -> it.queueDatas().size() == masters.length)
+                                .isPresent(),
                 () -> "no route of " + topic);
         return topic.topicName();
     }
@@ -68,7 +75,11 @@ final class GatewayCluster implements AutoCloseable {
                     queue,
                     0,
                     reader.maxOffset(queue),
-                    it -> byQueue.computeIfAbsent(queue.brokerName() + '/' + queue.queueId(), any -> new ArrayList<>()).add(it));
+                    it ->
+                            byQueue.computeIfAbsent(
+                                            queue.brokerName() + '/' + queue.queueId(),
+                                            any -> new ArrayList<>())
+                                    .add(it));
         }
         return byQueue;
     }

@@ -1,28 +1,24 @@
 package io.apogeemq.gateway;
 
-import io.apogeemq.broker.BrokerServer;
-import apache.rocketmq.v2.Code;
-import io.apogeemq.common.access.Credentials;
-import io.apogeemq.grpc.Gateway;
-import java.util.List;
-import apache.rocketmq.v2.Message;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import io.apogeemq.grpc.message.Times;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static io.apogeemq.gateway.Stubs.assertCode;
-import static io.apogeemq.gateway.Stubs.assertRefused;
 import static io.apogeemq.gateway.Stubs.bodies;
 import static io.apogeemq.gateway.Stubs.handle;
 import static io.apogeemq.gateway.Stubs.message;
-import static io.apogeemq.gateway.Stubs.named;
 import static io.apogeemq.gateway.Stubs.receiving;
-import static io.apogeemq.gateway.Stubs.meanwhile;
-import static io.apogeemq.gateway.Stubs.soon;
-import io.apogeemq.e2e.Deadline;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Message;
+import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.e2e.replication.Patience;
+import io.apogeemq.grpc.Gateway;
+import io.apogeemq.grpc.message.Times;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Masters that come and go behind a gateway that stays, and a gateway that stops. */
 class GatewayFailoverTest {
@@ -49,7 +45,9 @@ class GatewayFailoverTest {
 
                 List<Message> got = client.receive(receiving("G", "T", "group"), 2);
                 assertEquals(List.of("before", "during"), bodies(got));
-                assertCode(Code.OK, client.ack("G", "T", handle(got.get(0)), handle(got.get(1))).getStatus());
+                assertCode(
+                        Code.OK,
+                        client.ack("G", "T", handle(got.get(0)), handle(got.get(1))).getStatus());
             }
         }
     }
@@ -62,7 +60,12 @@ class GatewayFailoverTest {
             Gateway gateway = cluster.gatewayOf(broker);
             try (var client = new Stubs(gateway)) {
                 client.route("T"); // connects
-                var waiting = client.call().receiveMessage(receiving("G", "T", "a").setLongPollingTimeout(Times.duration(60_000)).build());
+                var waiting =
+                        client.call()
+                                .receiveMessage(
+                                        receiving("G", "T", "a")
+                                                .setLongPollingTimeout(Times.duration(60_000))
+                                                .build());
                 Stubs.TelemetryStream stream = client.asConsumer("G", "T");
                 stream.next();
                 client.route("T"); // on the same connection, so the others have arrived

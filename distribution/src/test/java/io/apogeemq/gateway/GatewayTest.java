@@ -1,73 +1,73 @@
 package io.apogeemq.gateway;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import io.apogeemq.broker.BrokerServer;
-import com.google.protobuf.ByteString;
-import io.apogeemq.remoting.protocol.group.ClientConnection;
+import static io.apogeemq.gateway.Stubs.assertCode;
+import static io.apogeemq.gateway.Stubs.assertRefused;
+import static io.apogeemq.gateway.Stubs.bodies;
+import static io.apogeemq.gateway.Stubs.handle;
+import static io.apogeemq.gateway.Stubs.meanwhile;
+import static io.apogeemq.gateway.Stubs.message;
+import static io.apogeemq.gateway.Stubs.named;
+import static io.apogeemq.gateway.Stubs.receiving;
+import static io.apogeemq.gateway.Stubs.soon;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import apache.rocketmq.v2.Code;
-import io.apogeemq.common.message.CompressionType;
-import io.apogeemq.common.access.Credentials;
 import apache.rocketmq.v2.Encoding;
-import org.junit.jupiter.params.provider.EnumSource;
 import apache.rocketmq.v2.FilterExpression;
 import apache.rocketmq.v2.FilterType;
-import java.util.zip.GZIPOutputStream;
-import io.apogeemq.grpc.Gateway;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import java.util.List;
-import io.apogeemq.client.admin.LocatedMessage;
-import java.util.Map;
 import apache.rocketmq.v2.Message;
-import io.apogeemq.common.message.MessageExt;
 import apache.rocketmq.v2.MessageQueue;
 import apache.rocketmq.v2.MessageType;
-import io.grpc.netty.NettyChannelBuilder;
 import apache.rocketmq.v2.NotifyClientTerminationRequest;
-import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import io.apogeemq.client.producer.Producer;
-import io.apogeemq.common.topic.QueuePermission;
 import apache.rocketmq.v2.RecallMessageRequest;
 import apache.rocketmq.v2.RecallMessageResponse;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.RecoverOrphanedTransactionCommand;
 import apache.rocketmq.v2.SendMessageResponse;
 import apache.rocketmq.v2.SendResultEntry;
-import java.util.Set;
 import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.Status;
-import io.apogeemq.grpc.status.Statuses;
-import io.apogeemq.common.group.SubscriptionGroupConfig;
 import apache.rocketmq.v2.SystemProperties;
 import apache.rocketmq.v2.TelemetryCommand;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import io.apogeemq.grpc.message.Times;
+import apache.rocketmq.v2.TransactionResolution;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.client.admin.LocatedMessage;
+import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.message.CompressionType;
+import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
-import apache.rocketmq.v2.TransactionResolution;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static io.apogeemq.gateway.Stubs.assertCode;
-import static io.apogeemq.gateway.Stubs.assertRefused;
-import static io.apogeemq.gateway.Stubs.bodies;
-import static io.apogeemq.gateway.Stubs.handle;
-import static io.apogeemq.gateway.Stubs.message;
-import static io.apogeemq.gateway.Stubs.named;
-import static io.apogeemq.gateway.Stubs.receiving;
-import static io.apogeemq.gateway.Stubs.meanwhile;
-import static io.apogeemq.gateway.Stubs.soon;
 import io.apogeemq.e2e.Deadline;
-import apache.rocketmq.v2.Permission;
+import io.apogeemq.grpc.Gateway;
+import io.apogeemq.grpc.message.Times;
+import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.remoting.protocol.group.ClientConnection;
 import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Two masters, each with a gateway. Most calls go to the gateway of the one that has no part in them. */
 class GatewayTest {
@@ -84,7 +84,12 @@ class GatewayTest {
     @BeforeAll
     static void start() {
         cluster = new GatewayCluster(directory, Credentials.NONE);
-        a = cluster.master("a", "transactionTimeOut=100", "transactionCheckInterval=1000", "transactionCheckMax=1000");
+        a =
+                cluster.master(
+                        "a",
+                        "transactionTimeOut=100",
+                        "transactionCheckInterval=1000",
+                        "transactionCheckMax=1000");
         b = cluster.master("b", "autoCreateSubscriptionGroup=false");
         atA = cluster.gatewayOf(a);
         atB = cluster.gatewayOf(b);
@@ -109,7 +114,15 @@ class GatewayTest {
 
         assertEquals(
                 List.of("a 0 READ_WRITE", "a 1 READ", "b 0 READ_WRITE", "b 1 READ"),
-                queues.stream().map(it -> it.getBroker().getName() + ' ' + it.getId() + ' ' + it.getPermission()).toList());
+                queues.stream()
+                        .map(
+                                it ->
+                                        it.getBroker().getName()
+                                                + ' '
+                                                + it.getId()
+                                                + ' '
+                                                + it.getPermission())
+                        .toList());
         queues.forEach(it -> assertEquals(Stubs.ENDPOINTS, it.getBroker().getEndpoints()));
         assertEquals(4, queues.get(0).getAcceptMessageTypesCount());
     }
@@ -131,21 +144,38 @@ class GatewayTest {
     @Test
     void servesTlsOnTheSamePort() throws IOException {
         cluster.topic("Secure", 1, a);
-        var trusting = GrpcSslContexts.forClient().trustManager(InsecureTrustManagerFactory.INSTANCE).build();
+        var trusting =
+                GrpcSslContexts.forClient()
+                        .trustManager(InsecureTrustManagerFactory.INSTANCE)
+                        .build();
 
-        try (var secure = new Stubs(NettyChannelBuilder.forAddress("127.0.0.1", atB.port()).sslContext(trusting))) {
+        try (var secure =
+                new Stubs(
+                        NettyChannelBuilder.forAddress("127.0.0.1", atB.port())
+                                .sslContext(trusting))) {
             secure.send(message("Secure", "over TLS"));
         }
 
-        assertEquals(List.of("over TLS"), bodies(client.receive(receiving("SecureGroup", "Secure", "a"), 1)));
+        assertEquals(
+                List.of("over TLS"),
+                bodies(client.receive(receiving("SecureGroup", "Secure", "a"), 1)));
     }
 
     @Test
     void aMessageKeepsAllItsPartsForBothKindsOfConsumers() throws Exception {
         cluster.topic("Whole", 1, a);
         Message.Builder sent =
-                message("Whole", "hello", it -> it.setTag("red").addKeys("k1").addKeys("k2").setBornHost("till-7")
-                                .setBornTimestamp(Times.timestamp(1_700_000_000_123L)).setTraceContext("00-trace"))
+                message(
+                                "Whole",
+                                "hello",
+                                it ->
+                                        it.setTag("red")
+                                                .addKeys("k1")
+                                                .addKeys("k2")
+                                                .setBornHost("till-7")
+                                                .setBornTimestamp(
+                                                        Times.timestamp(1_700_000_000_123L))
+                                                .setTraceContext("00-trace"))
                         .putUserProperties("größe", "四十二");
 
         SendResultEntry result = client.send(sent);
@@ -157,8 +187,15 @@ class GatewayTest {
                 sent.build(),
                 got.toBuilder()
                         .setSystemProperties(
-                                system.toBuilder().clearBodyDigest().clearBodyEncoding().clearMessageType().clearStoreHost()
-                                        .clearStoreTimestamp().clearReceiptHandle().clearQueueOffset().clearInvisibleDuration()
+                                system.toBuilder()
+                                        .clearBodyDigest()
+                                        .clearBodyEncoding()
+                                        .clearMessageType()
+                                        .clearStoreHost()
+                                        .clearStoreTimestamp()
+                                        .clearReceiptHandle()
+                                        .clearQueueOffset()
+                                        .clearInvisibleDuration()
                                         .clearDeliveryAttempt())
                         .build());
         assertEquals("5D41402ABC4B2A76B9719D911017C592", system.getBodyDigest().getChecksum());
@@ -179,14 +216,17 @@ class GatewayTest {
             client.send(message("Spread", "x"));
         }
         for (int i = 0; i < 8; i++) {
-            (i % 2 == 0 ? client : other).send(message("Grouped", "m" + i, it -> it.setMessageGroup("order-1")));
+            (i % 2 == 0 ? client : other)
+                    .send(message("Grouped", "m" + i, it -> it.setMessageGroup("order-1")));
         }
 
         cluster.awaitStored("Spread", 8);
         assertEquals(Set.of("a/0", "a/1", "b/0", "b/1"), cluster.stored("Spread").keySet());
         assertEquals(
                 IntStream.range(0, 8).mapToObj(i -> "m" + i).toList(),
-                cluster.awaitStored("Grouped", 8).stream().map(it -> new String(it.body(), UTF_8)).toList());
+                cluster.awaitStored("Grouped", 8).stream()
+                        .map(it -> new String(it.body(), UTF_8))
+                        .toList());
         assertEquals(1, cluster.stored("Grouped").size());
     }
 
@@ -195,21 +235,39 @@ class GatewayTest {
         cluster.topic("Batch", 4, a);
 
         SendMessageResponse response =
-                client.call().sendMessage(Stubs.request(message("Batch", "one", it -> it.setTag("t")), gzipped("Batch", "two"), message("Batch", "three")));
+                client.call()
+                        .sendMessage(
+                                Stubs.request(
+                                        message("Batch", "one", it -> it.setTag("t")),
+                                        gzipped("Batch", "two"),
+                                        message("Batch", "three")));
 
-        assertEquals(List.of(0L, 1L, 2L), response.getEntriesList().stream().map(SendResultEntry::getOffset).toList(), response::toString);
+        assertEquals(
+                List.of(0L, 1L, 2L),
+                response.getEntriesList().stream().map(SendResultEntry::getOffset).toList(),
+                response::toString);
         List<Message> got = client.receive(receiving("BatchGroup", "Batch", "a"), 3);
         assertEquals(List.of("one", "two", "three"), bodies(got));
-        assertEquals(response.getEntries(2).getMessageId(), got.get(2).getSystemProperties().getMessageId());
+        assertEquals(
+                response.getEntries(2).getMessageId(),
+                got.get(2).getSystemProperties().getMessageId());
         assertEquals("t", got.get(0).getSystemProperties().getTag());
     }
 
     @Test
     void aTopicWithATypeTakesNoOther() {
-        cluster.topic(TopicConfig.of("OnlyFifo", 1, 1, QueuePermission.READ_WRITE).withAttributes(Map.of("message.type", "FIFO")), a);
+        cluster.topic(
+                TopicConfig.of("OnlyFifo", 1, 1, QueuePermission.READ_WRITE)
+                        .withAttributes(Map.of("message.type", "FIFO")),
+                a);
 
-        assertEquals(List.of(MessageType.FIFO), client.route("OnlyFifo").getMessageQueues(0).getAcceptMessageTypesList());
-        assertRefused(Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE, "message.type", client.trySend(message("OnlyFifo", "x")));
+        assertEquals(
+                List.of(MessageType.FIFO),
+                client.route("OnlyFifo").getMessageQueues(0).getAcceptMessageTypesList());
+        assertRefused(
+                Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
+                "message.type",
+                client.trySend(message("OnlyFifo", "x")));
         client.send(message("OnlyFifo", "x", it -> it.setMessageGroup("g")));
     }
 
@@ -218,8 +276,17 @@ class GatewayTest {
     void compressedBodiesOfRemotingProducersArriveUnpacked(CompressionType type) {
         String topic = cluster.topic("Packed" + type, 1, a);
         List<String> sent = List.of("small ".repeat(1000), "large ".repeat(100_000), "plain");
-        try (Producer producer = Producer.builder().group("P").nameServers(cluster.servers.nameServers()).compression(type).build()) {
-            sent.forEach(body -> producer.send(io.apogeemq.common.message.Message.of(topic, body.getBytes(UTF_8))));
+        try (Producer producer =
+                Producer.builder()
+                        .group("P")
+                        .nameServers(cluster.servers.nameServers())
+                        .compression(type)
+                        .build()) {
+            sent.forEach(
+                    body ->
+                            producer.send(
+                                    io.apogeemq.common.message.Message.of(
+                                            topic, body.getBytes(UTF_8))));
         }
 
         assertEquals(sent, bodies(client.receive(receiving("PackedGroup", topic, "a"), 3)));
@@ -241,7 +308,12 @@ class GatewayTest {
         cluster.topic("Later", 1, a);
         long due = System.currentTimeMillis() + 500;
         client.send(message("Later", "soon", it -> it.setDeliveryTimestamp(Times.timestamp(due))));
-        SendResultEntry unwanted = client.send(message("Later", "never", it -> it.setDeliveryTimestamp(Times.timestamp(due + 3_600_000))));
+        SendResultEntry unwanted =
+                client.send(
+                        message(
+                                "Later",
+                                "never",
+                                it -> it.setDeliveryTimestamp(Times.timestamp(due + 3_600_000))));
 
         RecallMessageResponse recalled = recall("Later", unwanted.getRecallHandle());
         Message got = client.receive(receiving("LaterGroup", "Later", "a"), 1).get(0);
@@ -253,11 +325,23 @@ class GatewayTest {
         assertRefused(
                 Code.ILLEGAL_DELIVERY_TIME,
                 "timerMaxDelaySec",
-                client.trySend(message("Later", "x", it -> it.setDeliveryTimestamp(Timestamp.newBuilder().setSeconds(Long.MAX_VALUE)))));
+                client.trySend(
+                        message(
+                                "Later",
+                                "x",
+                                it ->
+                                        it.setDeliveryTimestamp(
+                                                Timestamp.newBuilder()
+                                                        .setSeconds(Long.MAX_VALUE)))));
     }
 
     private RecallMessageResponse recall(String topic, String handle) {
-        return other.call().recallMessage(RecallMessageRequest.newBuilder().setTopic(named(topic)).setRecallHandle(handle).build());
+        return other.call()
+                .recallMessage(
+                        RecallMessageRequest.newBuilder()
+                                .setTopic(named(topic))
+                                .setRecallHandle(handle)
+                                .build());
     }
 
     @Test
@@ -266,14 +350,42 @@ class GatewayTest {
         SendResultEntry dropped = client.send(transactional("Decided", "dropped"));
         SendResultEntry kept = client.send(transactional("Decided", "kept"));
 
-        assertCode(Code.OK, other.end("Decided", dropped.getMessageId(), dropped.getTransactionId(), TransactionResolution.ROLLBACK));
-        assertCode(Code.INVALID_TRANSACTION_ID, other.end("Decided", dropped.getMessageId(), kept.getTransactionId(), TransactionResolution.ROLLBACK));
-        assertCode(Code.OK, other.end("Decided", kept.getMessageId(), kept.getTransactionId(), TransactionResolution.COMMIT));
+        assertCode(
+                Code.OK,
+                other.end(
+                        "Decided",
+                        dropped.getMessageId(),
+                        dropped.getTransactionId(),
+                        TransactionResolution.ROLLBACK));
+        assertCode(
+                Code.INVALID_TRANSACTION_ID,
+                other.end(
+                        "Decided",
+                        dropped.getMessageId(),
+                        kept.getTransactionId(),
+                        TransactionResolution.ROLLBACK));
+        assertCode(
+                Code.OK,
+                other.end(
+                        "Decided",
+                        kept.getMessageId(),
+                        kept.getTransactionId(),
+                        TransactionResolution.COMMIT));
 
-        assertEquals(List.of("kept"), bodies(client.receive(receiving("DecidedGroup", "Decided", "a"), 1)));
-        assertCode(Code.PRECONDITION_FAILED, other.end("Decided", kept.getMessageId(), kept.getTransactionId(), TransactionResolution.ROLLBACK));
+        assertEquals(
+                List.of("kept"),
+                bodies(client.receive(receiving("DecidedGroup", "Decided", "a"), 1)));
+        assertCode(
+                Code.PRECONDITION_FAILED,
+                other.end(
+                        "Decided",
+                        kept.getMessageId(),
+                        kept.getTransactionId(),
+                        TransactionResolution.ROLLBACK));
         for (String forged : List.of("", "x", "1-1-a", "1-1-nobody")) {
-            assertCode(Code.INVALID_TRANSACTION_ID, other.end("Decided", "id", forged, TransactionResolution.COMMIT));
+            assertCode(
+                    Code.INVALID_TRANSACTION_ID,
+                    other.end("Decided", "id", forged, TransactionResolution.COMMIT));
         }
     }
 
@@ -285,13 +397,18 @@ class GatewayTest {
         assertCode(Code.OK, client.heartbeat());
 
         other.send(transactional("Orphans", "orphan"));
-        RecoverOrphanedTransactionCommand asked = stream.next().getRecoverOrphanedTransactionCommand();
+        RecoverOrphanedTransactionCommand asked =
+                stream.next().getRecoverOrphanedTransactionCommand();
 
         Message half = asked.getMessage();
         assertEquals(List.of("orphan"), bodies(List.of(half)));
         assertCode(
                 Code.OK,
-                client.end(half.getTopic().getName(), half.getSystemProperties().getMessageId(), asked.getTransactionId(), TransactionResolution.COMMIT));
+                client.end(
+                        half.getTopic().getName(),
+                        half.getSystemProperties().getMessageId(),
+                        asked.getTransactionId(),
+                        TransactionResolution.COMMIT));
         cluster.awaitStored("Orphans", 1);
     }
 
@@ -310,7 +427,9 @@ class GatewayTest {
         assertEquals(17, created.getBackoffPolicy().getMaxAttempts());
         assertEquals(
                 List.of(-1),
-                other.assignment("Created", "Assigned").getAssignmentsList().stream().map(it -> it.getMessageQueue().getId()).toList());
+                other.assignment("Created", "Assigned").getAssignmentsList().stream()
+                        .map(it -> it.getMessageQueue().getId())
+                        .toList());
     }
 
     @Test
@@ -321,8 +440,11 @@ class GatewayTest {
 
         assertRefused(Code.CONSUMER_GROUP_NOT_FOUND, "updateSubGroup", stream.next().getStatus());
         assertEquals(io.grpc.Status.Code.NOT_FOUND, stream.awaitEnd().getCode());
-        assertCode(Code.CONSUMER_GROUP_NOT_FOUND, client.assignment("Unknown", "Strict").getStatus());
-        assertCode(Code.CONSUMER_GROUP_NOT_FOUND, client.receive(receiving("Unknown", "Strict", "b")).status());
+        assertCode(
+                Code.CONSUMER_GROUP_NOT_FOUND, client.assignment("Unknown", "Strict").getStatus());
+        assertCode(
+                Code.CONSUMER_GROUP_NOT_FOUND,
+                client.receive(receiving("Unknown", "Strict", "b")).status());
     }
 
     @Test
@@ -332,18 +454,33 @@ class GatewayTest {
         var message = new LocatedMessage("a", cluster.awaitStored("Watched", 1).get(0));
         Stubs.TelemetryStream stream = client.asConsumer("Watchers", "Watched");
         stream.next();
-        Deadline.await(() -> members("Watchers").contains(client.id) && cluster.admin.topics().findRoute("%RETRY%Watchers").isPresent(), () -> "no member");
+        Deadline.await(
+                () ->
+                        members("Watchers").contains(client.id)
+                                && cluster.admin.topics().findRoute("%RETRY%Watchers").isPresent(),
+                () -> "no member");
 
         var info = meanwhile(() -> cluster.admin.groups().runningInfo("Watchers", client.id));
-        var result = info.thenApplyAsync(it -> cluster.admin.messages().consumeDirectly(message, "Watchers", client.id));
-        result.whenComplete((done, failure) -> stream.onNext(TelemetryCommand.getDefaultInstance()));
+        var result =
+                info.thenApplyAsync(
+                        it ->
+                                cluster.admin
+                                        .messages()
+                                        .consumeDirectly(message, "Watchers", client.id));
+        result.whenComplete(
+                (done, failure) -> stream.onNext(TelemetryCommand.getDefaultInstance()));
         for (TelemetryCommand asked = stream.next(); !result.isDone(); asked = stream.next()) {
             stream.out.onNext(answerTo(asked));
         }
 
         assertEquals("Watched", soon(info).subscriptionSet().get(0).topic());
         assertEquals("CR_SUCCESS", soon(result).consumeResult());
-        assertCode(Code.OK, client.call().notifyClientTermination(NotifyClientTerminationRequest.getDefaultInstance()).getStatus());
+        assertCode(
+                Code.OK,
+                client.call()
+                        .notifyClientTermination(
+                                NotifyClientTerminationRequest.getDefaultInstance())
+                        .getStatus());
         assertTrue(stream.awaitEnd().isOk());
         Deadline.await(() -> members("Watchers").isEmpty(), () -> "still a member");
     }
@@ -351,10 +488,14 @@ class GatewayTest {
     private static TelemetryCommand answerTo(TelemetryCommand asked) {
         TelemetryCommand.Builder answer = TelemetryCommand.newBuilder().setStatus(Statuses.OK);
         if (asked.hasVerifyMessageCommand()) {
-            assertEquals("try me", asked.getVerifyMessageCommand().getMessage().getBody().toStringUtf8());
-            answer.getVerifyMessageResultBuilder().setNonce(asked.getVerifyMessageCommand().getNonce());
+            assertEquals(
+                    "try me",
+                    asked.getVerifyMessageCommand().getMessage().getBody().toStringUtf8());
+            answer.getVerifyMessageResultBuilder()
+                    .setNonce(asked.getVerifyMessageCommand().getNonce());
         } else {
-            answer.getThreadStackTraceBuilder().setNonce(asked.getPrintThreadStackTraceCommand().getNonce());
+            answer.getThreadStackTraceBuilder()
+                    .setNonce(asked.getPrintThreadStackTraceCommand().getNonce());
         }
         return answer.build();
     }
@@ -369,8 +510,15 @@ class GatewayTest {
     @Test
     void aWaitingReceiveGetsTheNextMessage() {
         cluster.topic("Awaited", 1, a);
-        assertCode(Code.MESSAGE_NOT_FOUND, client.receive(receiving("Waiters", "Awaited", "a")).status());
-        var waiting = meanwhile(() -> client.receive(receiving("Waiters", "Awaited", "a").setLongPollingTimeout(Times.duration(60_000))));
+        assertCode(
+                Code.MESSAGE_NOT_FOUND,
+                client.receive(receiving("Waiters", "Awaited", "a")).status());
+        var waiting =
+                meanwhile(
+                        () ->
+                                client.receive(
+                                        receiving("Waiters", "Awaited", "a")
+                                                .setLongPollingTimeout(Times.duration(60_000))));
 
         other.send(message("Awaited", "now"));
 
@@ -381,29 +529,43 @@ class GatewayTest {
     void comparesTagsExactlyAndChecksFilters() {
         cluster.topic("Filtered", 1, a);
         for (String tag : List.of("Aa", "BB", "Aa")) { // the same hash
-            client.send(message("Filtered", tag, it -> it.setTag(tag)).putUserProperties("name", tag));
+            client.send(
+                    message("Filtered", tag, it -> it.setTag(tag)).putUserProperties("name", tag));
         }
 
-        assertEquals(List.of("Aa", "Aa"), bodies(client.receive(filtered("ByTag", FilterType.TAG, "Aa || C"), 2)));
-        assertEquals(List.of("BB"), bodies(client.receive(filtered("BySql", FilterType.SQL, "name = 'BB'"), 1)));
-        assertCode(Code.ILLEGAL_FILTER_EXPRESSION, client.receive(filtered("BySql", FilterType.SQL, "name = = 1")).status());
-        assertCode(Code.ILLEGAL_FILTER_EXPRESSION, client.receive(filtered("ByTag", FilterType.TAG, "||")).status());
+        assertEquals(
+                List.of("Aa", "Aa"),
+                bodies(client.receive(filtered("ByTag", FilterType.TAG, "Aa || C"), 2)));
+        assertEquals(
+                List.of("BB"),
+                bodies(client.receive(filtered("BySql", FilterType.SQL, "name = 'BB'"), 1)));
+        assertCode(
+                Code.ILLEGAL_FILTER_EXPRESSION,
+                client.receive(filtered("BySql", FilterType.SQL, "name = = 1")).status());
+        assertCode(
+                Code.ILLEGAL_FILTER_EXPRESSION,
+                client.receive(filtered("ByTag", FilterType.TAG, "||")).status());
     }
 
-    private static ReceiveMessageRequest.Builder filtered(String group, FilterType type, String expression) {
-        return receiving(group, "Filtered", "a").setFilterExpression(FilterExpression.newBuilder().setType(type).setExpression(expression));
+    private static ReceiveMessageRequest.Builder filtered(
+            String group, FilterType type, String expression) {
+        return receiving(group, "Filtered", "a")
+                .setFilterExpression(
+                        FilterExpression.newBuilder().setType(type).setExpression(expression));
     }
 
     @Test
     void aMessageComesAgainUntilItIsSentToTheDeadLetters() {
         cluster.topic("Failing", 1, a);
         String id = client.send(message("Failing", "poison")).getMessageId();
-        var request = receiving("Failers", "Failing", "a").clearInvisibleDuration().setAutoRenew(true);
+        var request =
+                receiving("Failers", "Failing", "a").clearInvisibleDuration().setAutoRenew(true);
         Message first = client.receive(request, 1).get(0);
 
         assertCode(Code.OK, other.change("Failers", "Failing", handle(first), 1).getStatus());
         Message second = client.receive(request, 1).get(0);
-        String renewed = client.change("Failers", "Failing", handle(second), 3_600_000).getReceiptHandle();
+        String renewed =
+                client.change("Failers", "Failing", handle(second), 3_600_000).getReceiptHandle();
         assertCode(Code.OK, other.deadLetter("Failers", "Failing", renewed, id));
 
         assertEquals(2, second.getSystemProperties().getDeliveryAttempt());
@@ -434,7 +596,14 @@ class GatewayTest {
     }
 
     private static void orderlyGroup(String name) {
-        cluster.admin.groups().update(a.address(), SubscriptionGroupConfig.builder(name).consumeMessageOrderly(true).retryMaxTimes(2).build());
+        cluster.admin
+                .groups()
+                .update(
+                        a.address(),
+                        SubscriptionGroupConfig.builder(name)
+                                .consumeMessageOrderly(true)
+                                .retryMaxTimes(2)
+                                .build());
     }
 
     private static Message.Builder transactional(String topic, String body) {
@@ -446,6 +615,7 @@ class GatewayTest {
         try (var out = new GZIPOutputStream(packed)) {
             out.write(body.getBytes(UTF_8));
         }
-        return message(topic, "", it -> it.setBodyEncoding(Encoding.GZIP)).setBody(packed.toByteString());
+        return message(topic, "", it -> it.setBodyEncoding(Encoding.GZIP))
+                .setBody(packed.toByteString());
     }
 }

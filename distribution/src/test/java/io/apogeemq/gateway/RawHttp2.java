@@ -1,16 +1,17 @@
 package io.apogeemq.gateway;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.grpc.Gateway;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import io.apogeemq.grpc.Gateway;
 import java.io.IOException;
 import java.net.Socket;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.apogeemq.e2e.Deadline;
-import java.io.BufferedOutputStream;
+import java.nio.ByteBuffer;
 
 /** A client that writes the frames of HTTP/2 itself, to do what gRPC's would not. Source: RFC 9113. */
 final class RawHttp2 implements AutoCloseable {
@@ -56,8 +57,20 @@ final class RawHttp2 implements AutoCloseable {
     int open(String method) throws IOException {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
         String[] fields = {
-            ":method", "POST", ":scheme", "http", ":path", "/" + method, ":authority", "test",
-            "content-type", "application/grpc", "te", "trailers", "x-mq-client-id", "raw"
+            ":method",
+            "POST",
+            ":scheme",
+            "http",
+            ":path",
+            "/" + method,
+            ":authority",
+            "test",
+            "content-type",
+            "application/grpc",
+            "te",
+            "trailers",
+            "x-mq-client-id",
+            "raw"
         };
         for (int i = 0; i < fields.length; i++) {
             if (i % 2 == 0) {
@@ -79,7 +92,15 @@ final class RawHttp2 implements AutoCloseable {
     }
 
     void message(int stream, byte[] message, boolean isLast) throws IOException {
-        write(DATA, isLast ? END_STREAM : 0, stream, ByteBuffer.allocate(5 + message.length).put((byte) 0).putInt(message.length).put(message).array());
+        write(
+                DATA,
+                isLast ? END_STREAM : 0,
+                stream,
+                ByteBuffer.allocate(5 + message.length)
+                        .put((byte) 0)
+                        .putInt(message.length)
+                        .put(message)
+                        .array());
     }
 
     /** Announces a request and sends a part of it, and returns when the server has taken that. */
@@ -111,7 +132,11 @@ final class RawHttp2 implements AutoCloseable {
 
     /** The error code with which the server leaves, or {@link #ALIVE} if it has handled all that was sent. */
     int awaitHandled() throws IOException {
-        write(SETTINGS, 0, 0, new byte[0]); // acknowledged like a ping, of which gRPC allows only few
+        write(
+                SETTINGS,
+                0,
+                0,
+                new byte[0]); // acknowledged like a ping, of which gRPC allows only few
         while (unacknowledged > 0) {
             Frame frame = read();
             if (frame.type() == GO_AWAY) {
@@ -133,7 +158,11 @@ final class RawHttp2 implements AutoCloseable {
         out.flush();
         int lengthAndType = in.readInt();
         int flags = in.readByte();
-        Frame frame = new Frame(lengthAndType & 0xFF, in.readInt(), ByteBuffer.wrap(in.readNBytes(lengthAndType >>> 8)));
+        Frame frame =
+                new Frame(
+                        lengthAndType & 0xFF,
+                        in.readInt(),
+                        ByteBuffer.wrap(in.readNBytes(lengthAndType >>> 8)));
         hasHeaders |= frame.type() == HEADERS;
         unacknowledged -= frame.type() == SETTINGS && flags != 0 ? 1 : 0;
         return frame;

@@ -1,34 +1,25 @@
 package io.apogeemq.gateway;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import apache.rocketmq.v2.AckMessageRequest;
 import apache.rocketmq.v2.AckMessageResponse;
 import apache.rocketmq.v2.Address;
 import apache.rocketmq.v2.AddressScheme;
-import java.util.ArrayList;
-import java.util.concurrent.BlockingQueue;
 import apache.rocketmq.v2.Broker;
-import com.google.protobuf.ByteString;
 import apache.rocketmq.v2.ChangeInvisibleDurationRequest;
 import apache.rocketmq.v2.ChangeInvisibleDurationResponse;
 import apache.rocketmq.v2.Code;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import apache.rocketmq.v2.EndTransactionRequest;
 import apache.rocketmq.v2.Endpoints;
 import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueRequest;
-import io.apogeemq.grpc.Gateway;
 import apache.rocketmq.v2.HeartbeatRequest;
-import java.util.HexFormat;
-import java.time.Instant;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.List;
-import io.grpc.ManagedChannel;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessageQueue;
 import apache.rocketmq.v2.MessagingServiceGrpc;
-import io.grpc.Metadata;
-import io.grpc.netty.NettyChannelBuilder;
-import java.util.Objects;
+import apache.rocketmq.v2.MessagingServiceGrpc.MessagingServiceBlockingStub;
 import apache.rocketmq.v2.Publishing;
 import apache.rocketmq.v2.QueryAssignmentRequest;
 import apache.rocketmq.v2.QueryAssignmentResponse;
@@ -42,28 +33,38 @@ import apache.rocketmq.v2.SendMessageResponse;
 import apache.rocketmq.v2.SendResultEntry;
 import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.Status;
-import java.util.stream.Stream;
 import apache.rocketmq.v2.Subscription;
 import apache.rocketmq.v2.SubscriptionEntry;
-import java.util.function.Supplier;
 import apache.rocketmq.v2.SystemProperties;
 import apache.rocketmq.v2.TelemetryCommand;
-import java.util.concurrent.TimeUnit;
-import io.apogeemq.grpc.message.Times;
 import apache.rocketmq.v2.TransactionResolution;
-import java.util.UUID;
-import java.time.ZoneOffset;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import apache.rocketmq.v2.MessagingServiceGrpc.MessagingServiceBlockingStub;
+import com.google.protobuf.ByteString;
 import io.apogeemq.e2e.Deadline;
+import io.apogeemq.grpc.Gateway;
+import io.apogeemq.grpc.message.Times;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import java.security.GeneralSecurityException;
 
 /** One client on a connection of its own. Unlike an SDK it checks nothing and repeats nothing. */
 final class Stubs implements AutoCloseable {
@@ -97,13 +98,18 @@ final class Stubs implements AutoCloseable {
     }
 
     Stubs signedBy(String user, String secret, Instant time) throws GeneralSecurityException {
-        String date = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC).format(time);
+        String date =
+                DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'")
+                        .withZone(ZoneOffset.UTC)
+                        .format(time);
         Mac mac = Mac.getInstance("HmacSHA1");
         mac.init(new SecretKeySpec(secret.getBytes(UTF_8), "HmacSHA1"));
         headers.put(key("x-mq-date-time"), date);
         headers.put(
                 key("authorization"),
-                "MQv2-HMAC-SHA1 Credential=" + user + ", SignedHeaders=x-mq-date-time, Signature="
+                "MQv2-HMAC-SHA1 Credential="
+                        + user
+                        + ", SignedHeaders=x-mq-date-time, Signature="
                         + HexFormat.of().formatHex(mac.doFinal(date.getBytes(UTF_8))));
         return this;
     }
@@ -120,10 +126,12 @@ final class Stubs implements AutoCloseable {
         return Message.newBuilder()
                 .setTopic(named(topic))
                 .setBody(ByteString.copyFromUtf8(body))
-                .setSystemProperties(SystemProperties.newBuilder().setMessageId(UUID.randomUUID().toString()));
+                .setSystemProperties(
+                        SystemProperties.newBuilder().setMessageId(UUID.randomUUID().toString()));
     }
 
-    static Message.Builder message(String topic, String body, Consumer<SystemProperties.Builder> system) {
+    static Message.Builder message(
+            String topic, String body, Consumer<SystemProperties.Builder> system) {
         Message.Builder message = message(topic, body);
         system.accept(message.getSystemPropertiesBuilder());
         return message;
@@ -146,19 +154,30 @@ final class Stubs implements AutoCloseable {
     }
 
     QueryRouteResponse route(String topic) {
-        return call().queryRoute(QueryRouteRequest.newBuilder().setTopic(named(topic)).setEndpoints(ENDPOINTS).build());
+        return call().queryRoute(
+                        QueryRouteRequest.newBuilder()
+                                .setTopic(named(topic))
+                                .setEndpoints(ENDPOINTS)
+                                .build());
     }
 
     QueryAssignmentResponse assignment(String group, String topic) {
         return call().queryAssignment(
-                QueryAssignmentRequest.newBuilder().setGroup(named(group)).setTopic(named(topic)).setEndpoints(ENDPOINTS).build());
+                        QueryAssignmentRequest.newBuilder()
+                                .setGroup(named(group))
+                                .setTopic(named(topic))
+                                .setEndpoints(ENDPOINTS)
+                                .build());
     }
 
     /** Waits a moment for up to 32 messages, which stay invisible for longer than any test. */
     static ReceiveMessageRequest.Builder receiving(String group, String topic, String broker) {
         return ReceiveMessageRequest.newBuilder()
                 .setGroup(named(group))
-                .setMessageQueue(MessageQueue.newBuilder().setTopic(named(topic)).setBroker(Broker.newBuilder().setName(broker)))
+                .setMessageQueue(
+                        MessageQueue.newBuilder()
+                                .setTopic(named(topic))
+                                .setBroker(Broker.newBuilder().setName(broker)))
                 .setBatchSize(32)
                 .setInvisibleDuration(Times.duration(3_600_000))
                 .setLongPollingTimeout(Times.duration(50));
@@ -171,7 +190,10 @@ final class Stubs implements AutoCloseable {
         call().receiveMessage(request.build()).forEachRemaining(all::add);
         return new Received(
                 all.get(0).getStatus(),
-                all.stream().filter(ReceiveMessageResponse::hasMessage).map(ReceiveMessageResponse::getMessage).toList());
+                all.stream()
+                        .filter(ReceiveMessageResponse::hasMessage)
+                        .map(ReceiveMessageResponse::getMessage)
+                        .toList());
     }
 
     /** Receives until so many messages have come. */
@@ -199,19 +221,20 @@ final class Stubs implements AutoCloseable {
     }
 
     AckMessageResponse ack(String group, String topic, String... handles) {
-        AckMessageRequest.Builder request = AckMessageRequest.newBuilder().setGroup(named(group)).setTopic(named(topic));
+        AckMessageRequest.Builder request =
+                AckMessageRequest.newBuilder().setGroup(named(group)).setTopic(named(topic));
         Stream.of(handles).forEach(handle -> request.addEntriesBuilder().setReceiptHandle(handle));
         return call().ackMessage(request.build());
     }
 
     ChangeInvisibleDurationResponse change(String group, String topic, String handle, long millis) {
         return call().changeInvisibleDuration(
-                ChangeInvisibleDurationRequest.newBuilder()
-                        .setGroup(named(group))
-                        .setTopic(named(topic))
-                        .setReceiptHandle(handle)
-                        .setInvisibleDuration(Times.duration(millis))
-                        .build());
+                        ChangeInvisibleDurationRequest.newBuilder()
+                                .setGroup(named(group))
+                                .setTopic(named(topic))
+                                .setReceiptHandle(handle)
+                                .setInvisibleDuration(Times.duration(millis))
+                                .build());
     }
 
     Status deadLetter(String group, String topic, String handle, String messageId) {
@@ -225,7 +248,11 @@ final class Stubs implements AutoCloseable {
                 .getStatus();
     }
 
-    Status end(String topic, String messageId, String transactionId, TransactionResolution resolution) {
+    Status end(
+            String topic,
+            String messageId,
+            String transactionId,
+            TransactionResolution resolution) {
         return call().endTransaction(
                         EndTransactionRequest.newBuilder()
                                 .setTopic(named(topic))
@@ -241,7 +268,9 @@ final class Stubs implements AutoCloseable {
     }
 
     TelemetryStream asProducer(String topic) {
-        return new TelemetryStream(Settings.newBuilder().setPublishing(Publishing.newBuilder().addTopics(named(topic))));
+        return new TelemetryStream(
+                Settings.newBuilder()
+                        .setPublishing(Publishing.newBuilder().addTopics(named(topic))));
     }
 
     TelemetryStream asConsumer(String group, String topic) {
@@ -250,7 +279,9 @@ final class Stubs implements AutoCloseable {
                         .setSubscription(
                                 Subscription.newBuilder()
                                         .setGroup(named(group))
-                                        .addSubscriptions(SubscriptionEntry.newBuilder().setTopic(named(topic)))));
+                                        .addSubscriptions(
+                                                SubscriptionEntry.newBuilder()
+                                                        .setTopic(named(topic)))));
     }
 
     final class TelemetryStream implements StreamObserver<TelemetryCommand> {
@@ -264,7 +295,8 @@ final class Stubs implements AutoCloseable {
         }
 
         TelemetryCommand next() throws InterruptedException {
-            return Objects.requireNonNull(received.poll(Deadline.LONG.toSeconds(), TimeUnit.SECONDS), "a command");
+            return Objects.requireNonNull(
+                    received.poll(Deadline.LONG.toSeconds(), TimeUnit.SECONDS), "a command");
         }
 
         io.grpc.Status awaitEnd() {

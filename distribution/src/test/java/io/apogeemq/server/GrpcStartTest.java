@@ -1,23 +1,24 @@
 package io.apogeemq.server;
 
-import java.util.ArrayList;
-import io.apogeemq.remoting.transport.EventLoops;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
+
 import io.apogeemq.broker.config.GrpcKeys;
+import io.apogeemq.e2e.replication.BrokerGroup;
+import io.apogeemq.remoting.server.PortUnavailable;
+import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Path;
-import io.apogeemq.remoting.server.PortUnavailable;
-import java.net.ServerSocket;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assumptions.abort;
-import io.apogeemq.e2e.replication.BrokerGroup;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What a port that is taken does to the start. */
 class GrpcStartTest {
@@ -42,7 +43,9 @@ class GrpcStartTest {
     @Test
     void aChosenPortMustBeFree() throws IOException {
         try (var taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-            assertThrows(PortUnavailable.class, () -> start(false, "grpcServerPort=" + taken.getLocalPort()));
+            assertThrows(
+                    PortUnavailable.class,
+                    () -> start(false, "grpcServerPort=" + taken.getLocalPort()));
         }
     }
 
@@ -50,7 +53,8 @@ class GrpcStartTest {
         try (var loops = new EventLoops("test-io", 1, EventLoops.Transport.AUTO);
                 var servers = new BrokerGroup(directory);
                 var parts = new Parts()) {
-            return GrpcStart.start(parts, servers.start("a", settings), loops, isDemanded, warnings::add);
+            return GrpcStart.start(
+                    parts, servers.start("a", settings), loops, isDemanded, warnings::add);
         }
     }
 }

@@ -1,61 +1,62 @@
 package io.apogeemq.grpc;
 
-import apache.rocketmq.v2.AckMessageRequest;
-import org.junit.jupiter.api.AfterEach;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.BeforeEach;
-import io.apogeemq.remoting.protocol.route.BrokerData;
-import com.google.protobuf.ByteString;
-import apache.rocketmq.v2.Code;
-import java.util.Collections;
-import io.apogeemq.remoting.command.CommandHeader;
-import java.util.concurrent.CompletableFuture;
-import io.apogeemq.remoting.server.ConnectionListener;
-import io.apogeemq.remoting.transport.ConnectionOptions;
-import java.util.function.Consumer;
-import java.util.concurrent.CopyOnWriteArrayList;
-import io.apogeemq.common.access.Credentials;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.time.Duration;
-import io.apogeemq.remoting.transport.EventLoops;
-import io.apogeemq.remoting.protocol.Forwarded;
-import io.apogeemq.remoting.server.InFlightLimits;
-import java.net.InetSocketAddress;
-import java.util.List;
-import io.grpc.ManagedChannel;
-import java.util.Map;
-import apache.rocketmq.v2.Message;
-import apache.rocketmq.v2.MessagingServiceGrpc;
-import io.grpc.Metadata;
-import io.grpc.netty.NettyChannelBuilder;
-import java.util.Objects;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.apogeemq.remoting.server.ProcessorTable;
-import io.apogeemq.remoting.protocol.route.QueueData;
-import io.apogeemq.common.topic.QueuePermission;
-import io.apogeemq.grpc.status.Refusal;
-import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.server.RemotingServer;
-import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.server.RequestProcessor;
-import apache.rocketmq.v2.Resource;
-import io.apogeemq.remoting.code.ResponseCode;
-import apache.rocketmq.v2.SendMessageRequest;
-import io.apogeemq.remoting.server.ServerConfig;
-import apache.rocketmq.v2.Status;
-import apache.rocketmq.v2.SystemProperties;
-import org.junit.jupiter.api.Test;
-import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
-import io.apogeemq.remoting.protocol.route.TopicRouteData;
-import java.util.TreeMap;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.awaitility.Awaitility.await;
+
+import apache.rocketmq.v2.AckMessageRequest;
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Message;
+import apache.rocketmq.v2.MessagingServiceGrpc;
+import apache.rocketmq.v2.Resource;
+import apache.rocketmq.v2.SendMessageRequest;
+import apache.rocketmq.v2.Status;
+import apache.rocketmq.v2.SystemProperties;
+import com.google.protobuf.ByteString;
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.Forwarded;
+import io.apogeemq.remoting.protocol.route.BrokerData;
+import io.apogeemq.remoting.protocol.route.QueueData;
+import io.apogeemq.remoting.protocol.route.TopicRouteData;
+import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
+import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.server.InFlightLimits;
+import io.apogeemq.remoting.server.ProcessorTable;
+import io.apogeemq.remoting.server.RemotingServer;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestProcessor;
+import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.transport.ConnectionOptions;
+import io.apogeemq.remoting.transport.EventLoops;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is sent again and what is not, against one scripted server that is name server and master. */
 class ForwardingTest {
@@ -76,7 +77,13 @@ class ForwardingTest {
     @BeforeEach
     void start() {
         RequestProcessor settings =
-                (request, reply) -> reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, TopicConfigJson.toJson(TopicConfig.named("T"))));
+                (request, reply) ->
+                        reply.send(
+                                RemotingCommand.response(
+                                        ResponseCode.SUCCESS,
+                                        null,
+                                        null,
+                                        TopicConfigJson.toJson(TopicConfig.named("T"))));
         ProcessorTable requests =
                 ProcessorTable.builder()
                         .on(RequestCode.GET_ROUTEINFO_BY_TOPIC, (request, reply) -> route(reply))
@@ -84,16 +91,31 @@ class ForwardingTest {
                         .on(RequestCode.SEND_MESSAGE_V2, this::play)
                         .on(RequestCode.ACK_MESSAGE, this::play)
                         .build();
-        var config = new ServerConfig("127.0.0.1", List.of(0), 100, InFlightLimits.DEFAULT, ConnectionOptions.DEFAULT);
+        var config =
+                new ServerConfig(
+                        "127.0.0.1",
+                        List.of(0),
+                        100,
+                        InFlightLimits.DEFAULT,
+                        ConnectionOptions.DEFAULT);
         server = new RemotingServer(config, loops, requests, ConnectionListener.NONE);
         server.start();
         master = address();
         gateway =
                 new Gateway(
-                        new GatewayConfig(new InetSocketAddress("127.0.0.1", 0), 1024, "127.0.0.1:2", address(), () -> List.of(DEAD, address()), Credentials.NONE),
+                        new GatewayConfig(
+                                new InetSocketAddress("127.0.0.1", 0),
+                                1024,
+                                "127.0.0.1:2",
+                                address(),
+                                () -> List.of(DEAD, address()),
+                                Credentials.NONE),
                         loops);
         gateway.start(); // the first call waits in the backlog
-        channel = NettyChannelBuilder.forAddress(new InetSocketAddress("127.0.0.1", gateway.port())).usePlaintext().build();
+        channel =
+                NettyChannelBuilder.forAddress(new InetSocketAddress("127.0.0.1", gateway.port()))
+                        .usePlaintext()
+                        .build();
     }
 
     @AfterEach
@@ -116,7 +138,8 @@ class ForwardingTest {
     @Test
     void aSendWaitsForTheNextMaster() {
         master = DEAD;
-        CompletableFuture<Status> sent = CompletableFuture.supplyAsync(this::send, task -> new Thread(task).start());
+        CompletableFuture<Status> sent =
+                CompletableFuture.supplyAsync(this::send, task -> new Thread(task).start());
         await().atMost(LONG).until(() -> routeQuestions.get() >= 3);
 
         master = address();
@@ -146,7 +169,8 @@ class ForwardingTest {
     @Test
     void anAcknowledgementIsRepeated() {
         script.add(reply -> reply.connection().close());
-        AckMessageRequest.Builder request = AckMessageRequest.newBuilder().setGroup(named("G")).setTopic(named("T"));
+        AckMessageRequest.Builder request =
+                AckMessageRequest.newBuilder().setGroup(named("G")).setTopic(named("T"));
         request.addEntriesBuilder().setReceiptHandle("0 0 0 0 0 a 0 0 0");
 
         assertEquals(Code.OK, stub().ackMessage(request.build()).getStatus().getCode());
@@ -171,7 +195,8 @@ class ForwardingTest {
 
     private void play(RemotingCommand request, Reply reply) {
         senders.add(Forwarded.read(request.fields()).orElseThrow());
-        Objects.requireNonNullElse(script.poll(), (Consumer<Reply>) ForwardingTest::succeed).accept(reply);
+        Objects.requireNonNullElse(script.poll(), (Consumer<Reply>) ForwardingTest::succeed)
+                .accept(reply);
     }
 
     private static void succeed(Reply reply) {
@@ -182,7 +207,11 @@ class ForwardingTest {
         var route =
                 TopicRouteData.of(
                         List.of(new QueueData("a", 1, 1, QueuePermission.READ_WRITE, 0)),
-                        List.of(BrokerData.of("C", "a", new TreeMap<>(Map.of(0L, master, 1L, address())))));
+                        List.of(
+                                BrokerData.of(
+                                        "C",
+                                        "a",
+                                        new TreeMap<>(Map.of(0L, master, 1L, address())))));
         routeQuestions.incrementAndGet();
         reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, route.toJson()));
     }
@@ -197,7 +226,8 @@ class ForwardingTest {
                         .setTopic(named("T"))
                         .setBody(ByteString.copyFromUtf8("x"))
                         .setSystemProperties(SystemProperties.newBuilder().setMessageId("id"));
-        return stub().sendMessage(SendMessageRequest.newBuilder().addMessages(message).build()).getStatus();
+        return stub().sendMessage(SendMessageRequest.newBuilder().addMessages(message).build())
+                .getStatus();
     }
 
     private MessagingServiceGrpc.MessagingServiceBlockingStub stub() {

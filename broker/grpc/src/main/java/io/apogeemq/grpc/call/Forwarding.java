@@ -12,7 +12,6 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.topic.GetTopicConfigRequestHeader;
 import io.apogeemq.remoting.transport.RemotingException;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -74,8 +73,8 @@ final class Forwarding<T> {
                         if (call.isOver()) {
                             fail(new Refusal(Code.REQUEST_TIMEOUT, "the client has left"));
                         } else if (failure != null) {
- hold(Statuses.refusal(failure));
-} else if (found.isAbsent()) {
+                            hold(Statuses.refusal(failure));
+                        } else if (found.isAbsent()) {
                             refuseAbsentTopic();
                         } else {
                             send(found);
@@ -176,7 +175,7 @@ final class Forwarding<T> {
         routes.fresh(topic);
         int pauseMillis = isHeld ? PAUSE_MILLIS : 0; // another broker may take it at once
         isHeld = true;
- if (call.millisLeft() <= 2L * pauseMillis) {
+        if (call.millisLeft() <= 2L * pauseMillis) {
             fail(reason);
         } else {
             call.ioThread().schedule(this::start, pauseMillis, TimeUnit.MILLISECONDS);

@@ -1,12 +1,13 @@
 package io.apogeemq.grpc.call;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import io.apogeemq.remoting.protocol.Forwarded;
-import java.net.InetAddress;
-import io.grpc.Metadata;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.apogeemq.remoting.protocol.Forwarded;
+import io.grpc.Metadata;
+import java.net.InetAddress;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class IdentitiesTest {
     private final Identities identities = new Identities(InetAddress.getLoopbackAddress());
@@ -39,8 +40,11 @@ class IdentitiesTest {
 
     private static Metadata headers(String authorization) {
         Metadata headers = new Metadata();
-        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), authorization);
-        headers.put(Metadata.Key.of("x-mq-date-time", Metadata.ASCII_STRING_MARSHALLER), "20260301T120000Z");
+        headers.put(
+                Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), authorization);
+        headers.put(
+                Metadata.Key.of("x-mq-date-time", Metadata.ASCII_STRING_MARSHALLER),
+                "20260301T120000Z");
         return headers;
     }
 }

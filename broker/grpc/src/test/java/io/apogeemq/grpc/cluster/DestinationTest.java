@@ -1,22 +1,23 @@
 package io.apogeemq.grpc.cluster;
 
-import io.apogeemq.remoting.protocol.route.BrokerData;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import apache.rocketmq.v2.Code;
-import java.util.stream.IntStream;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.remoting.protocol.route.BrokerData;
+import io.apogeemq.remoting.protocol.route.QueueData;
+import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
-import io.apogeemq.remoting.protocol.route.QueueData;
-import io.apogeemq.common.topic.QueuePermission;
-import io.apogeemq.grpc.status.Refusal;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import io.apogeemq.remoting.protocol.route.TopicRouteData;
-import java.util.TreeMap;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 class DestinationTest {
     private static final Predicate<String> NO_SUSPECT = address -> false;
@@ -32,7 +33,9 @@ class DestinationTest {
     @Test
     void sendsAvoidAFailedMasterOnlyWhileThereIsAnother() {
         assertEquals(List.of("b/0", "b/1", "b/0", "b/1"), inTurn(both, "a:1"::equals));
-        assertEquals(List.of("b/0", "b/1", "b/0", "b/1"), inTurn(both.updated(listing("b"), 1), NO_SUSPECT));
+        assertEquals(
+                List.of("b/0", "b/1", "b/0", "b/1"),
+                inTurn(both.updated(listing("b"), 1), NO_SUSPECT));
         assertEquals(List.of("a/0", "a/1", "b/0", "b/1"), inTurn(both, address -> true));
     }
 
@@ -44,36 +47,54 @@ class DestinationTest {
         assertEquals(before, ofGroups(both.updated(listing("b"), GRACE - 1)));
         assertEquals(before, ofGroups(both.updated(listing(), GRACE - 1)));
         assertEquals(Set.of("b/0", "b/1"), Set.copyOf(ofGroups(both.updated(listing("b"), GRACE))));
-        assertEquals(Set.of("b/0", "b/1"), Set.copyOf(ofGroups(both.updated(listing("b"), 1).withoutUnlisted("a"))));
+        assertEquals(
+                Set.of("b/0", "b/1"),
+                Set.copyOf(ofGroups(both.updated(listing("b"), 1).withoutUnlisted("a"))));
     }
 
     @Test
     void withoutAMasterRequestsWaitAndOnlyQuestionsGoToASlave() {
         var slaveOnly = BrokerData.of("C", "a", new TreeMap<>(Map.of(1L, "slave:1")));
-        Route route = Route.absent("T").updated(TopicRouteData.of(listing("a").queueDatas(), List.of(slaveOnly)), 0);
+        Route route =
+                Route.absent("T")
+                        .updated(
+                                TopicRouteData.of(listing("a").queueDatas(), List.of(slaveOnly)),
+                                0);
 
         assertEquals(Optional.empty(), Destination.anyQueue(0).in(route, NO_SUSPECT));
         assertEquals(Optional.empty(), Destination.queueOf("g").in(route, NO_SUSPECT));
-        assertEquals(Optional.empty(), Destination.masterOf("a", Code.NOT_FOUND).in(route, NO_SUSPECT));
-        assertEquals("slave:1", Destination.anyBroker().in(route, NO_SUSPECT).orElseThrow().address());
+        assertEquals(
+                Optional.empty(), Destination.masterOf("a", Code.NOT_FOUND).in(route, NO_SUSPECT));
+        assertEquals(
+                "slave:1", Destination.anyBroker().in(route, NO_SUSPECT).orElseThrow().address());
         assertEquals(1, route.offered().size());
     }
 
     @Test
     void aReadOnlyTopicTakesNoSend() {
         var readOnly = new QueueData("a", 2, 2, QueuePermission.READ, 0);
-        Route route = Route.absent("T").updated(TopicRouteData.of(List.of(readOnly), listing("a").brokerDatas()), 0);
+        Route route =
+                Route.absent("T")
+                        .updated(
+                                TopicRouteData.of(List.of(readOnly), listing("a").brokerDatas()),
+                                0);
 
-        assertEquals(Code.FORBIDDEN, assertThrows(Refusal.class, () -> inTurn(route, NO_SUSPECT)).code());
+        assertEquals(
+                Code.FORBIDDEN,
+                assertThrows(Refusal.class, () -> inTurn(route, NO_SUSPECT)).code());
         assertEquals(Code.FORBIDDEN, assertThrows(Refusal.class, () -> ofGroups(route)).code());
     }
 
     private static List<String> inTurn(Route route, Predicate<String> isSuspect) {
-        return IntStream.range(0, 4).mapToObj(turn -> text(Destination.anyQueue(turn).in(route, isSuspect))).toList();
+        return IntStream.range(0, 4)
+                .mapToObj(turn -> text(Destination.anyQueue(turn).in(route, isSuspect)))
+                .toList();
     }
 
     private static List<String> ofGroups(Route route) {
-        return IntStream.range(0, 100).mapToObj(i -> text(Destination.queueOf("order-" + i).in(route, address -> true))).toList();
+        return IntStream.range(0, 100)
+                .mapToObj(i -> text(Destination.queueOf("order-" + i).in(route, address -> true)))
+                .toList();
     }
 
     private static String text(Optional<Target> target) {
@@ -82,7 +103,14 @@ class DestinationTest {
 
     private static TopicRouteData listing(String... brokers) {
         return TopicRouteData.of(
-                Stream.of(brokers).map(name -> new QueueData(name, 2, 2, QueuePermission.READ_WRITE, 0)).toList(),
-                Stream.of(brokers).map(name -> BrokerData.of("C", name, new TreeMap<>(Map.of(0L, name + ":1")))).toList());
+                Stream.of(brokers)
+                        .map(name -> new QueueData(name, 2, 2, QueuePermission.READ_WRITE, 0))
+                        .toList(),
+                Stream.of(brokers)
+                        .map(
+                                name ->
+                                        BrokerData.of(
+                                                "C", name, new TreeMap<>(Map.of(0L, name + ":1"))))
+                        .toList());
     }
 }

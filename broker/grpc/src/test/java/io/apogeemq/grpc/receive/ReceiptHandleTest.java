@@ -1,18 +1,23 @@
 package io.apogeemq.grpc.receive;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import apache.rocketmq.v2.Code;
+import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.remoting.protocol.pop.Receipt;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import io.apogeemq.remoting.protocol.pop.Receipt;
-import io.apogeemq.grpc.status.Refusal;
-import io.apogeemq.remoting.protocol.pop.TopicMark;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import net.jqwik.api.constraints.Chars;
 
 class ReceiptHandleTest {
     @Property(tries = 200, seed = "23")
-    void readsWhatItWrites(@ForAll long offset, @ForAll long time, @ForAll int queueId, @ForAll TopicMark mark) {
-        var handle = new ReceiptHandle(new Receipt(offset, time, time, 0, mark, "broker-a", queueId, offset), offset);
+    void readsWhatItWrites(
+            @ForAll long offset, @ForAll long time, @ForAll int queueId, @ForAll TopicMark mark) {
+        var handle =
+                new ReceiptHandle(
+                        new Receipt(offset, time, time, 0, mark, "broker-a", queueId, offset),
+                        offset);
 
         assertEquals(handle, ReceiptHandle.parse(handle.text()));
     }
