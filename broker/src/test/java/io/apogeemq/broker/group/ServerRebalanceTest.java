@@ -1,5 +1,11 @@
 package io.apogeemq.broker.group;
 
+import java.util.ArrayList;
+import io.apogeemq.remoting.client.ClientConfig;
+import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.protocol.pop.RequestMode;
+import java.util.Set;
+import java.util.stream.Stream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.BrokerFixture;
@@ -92,6 +98,45 @@ class ServerRebalanceTest {
                 RecordedFrames.memberNames(
                         RecordedFrames.response("073-j540-query-assignment-pop").bodyBytes()),
                 RecordedFrames.memberNames(answer.body()));
+    }
+
+    @Test
+    void aGroupThatPopsSharesAllBrokersOrSomeQueuesEachHoweverManyMembersItHas() {
+        broker.createTopic("T", 2, 6);
+        setMode(0);
+        assertEquals(
+                List.of(new Assignment(new MessageQueue("T", "brk-a", -1), "POP"), new Assignment(new MessageQueue("T", "brk-b", -1), "POP")),
+                assignments(CLIENT));
+
+        List<RemotingClient> others =
+                Stream.generate(() -> new RemotingClient(ClientConfig.DEFAULT, loops, ProcessorTable.NONE, ConnectionListener.NONE)).limit(5).toList();
+        try {
+            List<String> ids = new ArrayList<>(List.of(CLIENT));
+            for (RemotingClient other : others) {
+                ids.add("member" + ids.size());
+                byte[] heartbeat =
+                        new String(RecordedFrames.request("009-j540-heartbeat-consumer").bodyBytes(), StandardCharsets.UTF_8)
+                                .replace(CLIENT, ids.get(ids.size() - 1))
+                                .getBytes(StandardCharsets.UTF_8);
+                BrokerFixture.get(broker.callAsync(other, RemotingCommand.request(RequestCode.HEART_BEAT, CommandHeader.EMPTY, heartbeat)));
+            }
+            setMode(1);
+
+            List<List<Assignment>> shares = ids.stream().map(this::assignments).toList();
+            shares.forEach(share -> assertEquals(2, Set.copyOf(share).size()));
+            assertEquals(4, shares.stream().flatMap(List::stream).distinct().count());
+        } finally {
+            others.forEach(RemotingClient::close);
+        }
+    }
+
+    private void setMode(int sharedQueues) {
+        byte[] mode = new RequestMode("T", GROUP, RequestMode.Mode.POP, sharedQueues).toJson();
+        assertEquals(ResponseCode.SUCCESS, broker.call(RemotingCommand.request(RequestCode.SET_MESSAGE_REQUEST_MODE, CommandHeader.EMPTY, mode)).code());
+    }
+
+    private List<Assignment> assignments(String clientId) {
+        return QueryAssignmentResponseBody.fromJson(ask(clientId, "AVG").body()).messageQueueAssignments().orElseThrow();
     }
 
     @Test
