@@ -1,26 +1,27 @@
 package io.apogeemq.admin;
 
-import io.apogeemq.e2e.Deadline;
-import io.apogeemq.remoting.protocol.pop.AckMessageRequestHeader;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.pop.AckMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pop.BatchAckBody;
 import io.apogeemq.remoting.protocol.pop.ChangeInvisibleTimeRequestHeader;
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
-import io.apogeemq.common.access.Credentials;
-import java.util.List;
-import java.nio.file.Path;
 import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import io.apogeemq.remoting.protocol.pop.Receipt;
-import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.protocol.pop.RequestMode;
-import io.apogeemq.remoting.code.ResponseCode;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A user needs Sub on the group and on the popped topic, whatever topic its receipts name. */
 class PopRightsTest {
@@ -43,24 +44,35 @@ class PopRightsTest {
                 assertEquals(TopicMark.RETRY_V1, retry.receipt().mark());
 
                 for (AdminClient stranger : List.of(ofGroup, ofTopic)) {
-                    byte[] batch = BatchAckBody.of("G", "orders", List.of(retry.receipt())).toJson();
+                    byte[] batch =
+                            BatchAckBody.of("G", "orders", List.of(retry.receipt())).toJson();
                     for (RemotingCommand request :
                             List.of(
                                     popRequest(),
                                     ack(retry.receipt()),
                                     fail(retry.receipt()),
-                                    RemotingCommand.request(RequestCode.BATCH_ACK_MESSAGE, CommandHeader.EMPTY, batch),
+                                    RemotingCommand.request(
+                                            RequestCode.BATCH_ACK_MESSAGE,
+                                            CommandHeader.EMPTY,
+                                            batch),
                                     giveUp(retry))) {
                         assertEquals(ResponseCode.NO_PERMISSION, code(stranger, request));
                     }
                 }
                 byte[] mode = new RequestMode("orders", "G", RequestMode.Mode.POP, 0).toJson();
-                assertEquals(ResponseCode.NO_PERMISSION,
-                        code(worker, RemotingCommand.request(RequestCode.SET_MESSAGE_REQUEST_MODE, CommandHeader.EMPTY, mode)));
+                assertEquals(
+                        ResponseCode.NO_PERMISSION,
+                        code(
+                                worker,
+                                RemotingCommand.request(
+                                        RequestCode.SET_MESSAGE_REQUEST_MODE,
+                                        CommandHeader.EMPTY,
+                                        mode)));
                 assertEquals(ResponseCode.SUCCESS, code(worker, giveUp(retry)));
                 assertEquals(ResponseCode.SUCCESS, code(worker, ack(retry.receipt())));
 
-                var waiting = worker.connections().call(broker.address(), popRequest(), Deadline.LONG);
+                var waiting =
+                        worker.connections().call(broker.address(), popRequest(), Deadline.LONG);
                 broker.done("deleteAcl -b " + broker.address() + " -s User:worker");
                 broker.done("sendMessage -t orders -p secret");
                 assertEquals(ResponseCode.NO_PERMISSION, code(waiting.join()));
@@ -70,12 +82,20 @@ class PopRightsTest {
 
     private AdminClient user(String name, String resources) {
         broker.done("createUser -b " + broker.address() + " -u " + name + " -p hush-" + name);
-        broker.done("createAcl -b " + broker.address() + " -s User:" + name + " -r " + resources + " -a Sub -d Allow");
+        broker.done(
+                "createAcl -b "
+                        + broker.address()
+                        + " -s User:"
+                        + name
+                        + " -r "
+                        + resources
+                        + " -a Sub -d Allow");
         return AdminClient.connect(broker.nameServer(), new Credentials(name, "hush-" + name));
     }
 
     private PoppedMessage pop(AdminClient user) {
-        RemotingCommand answer = user.connections().call(broker.address(), popRequest(), Deadline.LONG).join();
+        RemotingCommand answer =
+                user.connections().call(broker.address(), popRequest(), Deadline.LONG).join();
         try {
             assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
             return PoppedMessage.allOf(answer, "broker-a").get(0);
@@ -94,20 +114,27 @@ class PopRightsTest {
     }
 
     private static RemotingCommand popRequest() {
-        return RemotingCommand.request(RequestCode.POP_MESSAGE,
-                new PopMessageRequestHeader("G", "orders", -1, 1, 3_600_000, 60_000, 0, 0, "", "", false, "", false));
+        return RemotingCommand.request(
+                RequestCode.POP_MESSAGE,
+                new PopMessageRequestHeader(
+                        "G", "orders", -1, 1, 3_600_000, 60_000, 0, 0, "", "", false, "", false));
     }
 
     private static RemotingCommand ack(Receipt receipt) {
-        return RemotingCommand.request(RequestCode.ACK_MESSAGE, AckMessageRequestHeader.of("G", "orders", receipt, true));
+        return RemotingCommand.request(
+                RequestCode.ACK_MESSAGE, AckMessageRequestHeader.of("G", "orders", receipt, true));
     }
 
     private static RemotingCommand fail(Receipt receipt) {
-        return RemotingCommand.request(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, ChangeInvisibleTimeRequestHeader.of("G", "orders", receipt, 0));
+        return RemotingCommand.request(
+                RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
+                ChangeInvisibleTimeRequestHeader.of("G", "orders", receipt, 0));
     }
 
     private static RemotingCommand giveUp(PoppedMessage popped) {
-        return RemotingCommand.request(RequestCode.CONSUMER_SEND_MSG_BACK,
-                new ConsumerSendMsgBackRequestHeader(popped.message().physicalOffset(), "G", -1, "", "", false, -1));
+        return RemotingCommand.request(
+                RequestCode.CONSUMER_SEND_MSG_BACK,
+                new ConsumerSendMsgBackRequestHeader(
+                        popped.message().physicalOffset(), "G", -1, "", "", false, -1));
     }
 }

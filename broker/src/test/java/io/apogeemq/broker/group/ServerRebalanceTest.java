@@ -1,11 +1,5 @@
 package io.apogeemq.broker.group;
 
-import java.util.ArrayList;
-import io.apogeemq.remoting.client.ClientConfig;
-import io.apogeemq.remoting.client.RemotingClient;
-import io.apogeemq.remoting.protocol.pop.RequestMode;
-import java.util.Set;
-import java.util.stream.Stream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.BrokerFixture;
@@ -13,6 +7,8 @@ import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.RecordedFrames;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.remoting.client.ClientConfig;
+import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -20,6 +16,7 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentRequestBody;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentResponseBody;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentResponseBody.Assignment;
+import io.apogeemq.remoting.protocol.pop.RequestMode;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.server.ConnectionListener;
@@ -29,7 +26,10 @@ import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -105,20 +105,37 @@ class ServerRebalanceTest {
         broker.createTopic("T", 2, 6);
         setMode(0);
         assertEquals(
-                List.of(new Assignment(new MessageQueue("T", "brk-a", -1), "POP"), new Assignment(new MessageQueue("T", "brk-b", -1), "POP")),
+                List.of(
+                        new Assignment(new MessageQueue("T", "brk-a", -1), "POP"),
+                        new Assignment(new MessageQueue("T", "brk-b", -1), "POP")),
                 assignments(CLIENT));
 
         List<RemotingClient> others =
-                Stream.generate(() -> new RemotingClient(ClientConfig.DEFAULT, loops, ProcessorTable.NONE, ConnectionListener.NONE)).limit(5).toList();
+                Stream.generate(
+                                () ->
+                                        new RemotingClient(
+                                                ClientConfig.DEFAULT,
+                                                loops,
+                                                ProcessorTable.NONE,
+                                                ConnectionListener.NONE))
+                        .limit(5)
+                        .toList();
         try {
             List<String> ids = new ArrayList<>(List.of(CLIENT));
             for (RemotingClient other : others) {
                 ids.add("member" + ids.size());
                 byte[] heartbeat =
-                        new String(RecordedFrames.request("009-j540-heartbeat-consumer").bodyBytes(), StandardCharsets.UTF_8)
+                        new String(
+                                        RecordedFrames.request("009-j540-heartbeat-consumer")
+                                                .bodyBytes(),
+                                        StandardCharsets.UTF_8)
                                 .replace(CLIENT, ids.get(ids.size() - 1))
                                 .getBytes(StandardCharsets.UTF_8);
-                BrokerFixture.get(broker.callAsync(other, RemotingCommand.request(RequestCode.HEART_BEAT, CommandHeader.EMPTY, heartbeat)));
+                BrokerFixture.get(
+                        broker.callAsync(
+                                other,
+                                RemotingCommand.request(
+                                        RequestCode.HEART_BEAT, CommandHeader.EMPTY, heartbeat)));
             }
             setMode(1);
 
@@ -132,11 +149,20 @@ class ServerRebalanceTest {
 
     private void setMode(int sharedQueues) {
         byte[] mode = new RequestMode("T", GROUP, RequestMode.Mode.POP, sharedQueues).toJson();
-        assertEquals(ResponseCode.SUCCESS, broker.call(RemotingCommand.request(RequestCode.SET_MESSAGE_REQUEST_MODE, CommandHeader.EMPTY, mode)).code());
+        assertEquals(
+                ResponseCode.SUCCESS,
+                broker.call(
+                                RemotingCommand.request(
+                                        RequestCode.SET_MESSAGE_REQUEST_MODE,
+                                        CommandHeader.EMPTY,
+                                        mode))
+                        .code());
     }
 
     private List<Assignment> assignments(String clientId) {
-        return QueryAssignmentResponseBody.fromJson(ask(clientId, "AVG").body()).messageQueueAssignments().orElseThrow();
+        return QueryAssignmentResponseBody.fromJson(ask(clientId, "AVG").body())
+                .messageQueueAssignments()
+                .orElseThrow();
     }
 
     @Test
