@@ -33,11 +33,28 @@ public final class RouteAdminProcessor {
         this.routes = routes;
     }
 
+    /**
+     * Whether a deletion has nothing to do. Our brokers withdraw a topic before they confirm its
+     * deletion, so a tool succeeds here with the rights that it had there. On the io thread.
+     */
+    public boolean hasNoRoute(RemotingCommand deletion) {
+        var header = DeleteTopicInNamesrvRequestHeader.read(deletion.fields());
+        RouteSnapshot now = routes.snapshot();
+        return now.topics().find(header.topic()).stream()
+                .flatMap(known -> known.brokerNames().stream())
+                .map(name -> now.requireGroup(name).cluster())
+                .noneMatch(cluster -> header.clusterName().isEmpty() || cluster.equals(header.clusterName()));
+    }
+
     /** DELETE_TOPIC_IN_NAMESRV (216). */
     public void deleteTopic(RemotingCommand request, Reply reply) {
         DeleteTopicInNamesrvRequestHeader header =
                 DeleteTopicInNamesrvRequestHeader.read(request.fields());
-        routes.deleteTopic(header.topic(), header.clusterName());
+        if (reply.rights().isPublic()) { // it had no route; a newer one is not this sender's to delete
+reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+return;
+}
+routes.deleteTopic(header.topic(), header.clusterName());
         log.info(
                 "deletion of a topic requested topic={} cluster={}",
                 header.topic(),

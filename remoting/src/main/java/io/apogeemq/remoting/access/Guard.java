@@ -153,11 +153,11 @@ public final class Guard implements AutoCloseable {
      */
     public Rights admit(Permission declared, RemotingCommand request, InetAddress peer) {
         Permission permission = declared.of(request);
-        if (permission.kind() == Kind.PUBLIC) {
-            return Rights.ALL;
-        }
         int code = request.code();
         IpAddress from = IpAddress.of(peer);
+        if (permission.kind() == Kind.PUBLIC) {
+            return new Rights(this, Sender.nameless(Proof.NONE, from, false), code, permission, null);
+        }
         boolean isForwarded = request.fields().has(Forwarded.ADDRESS);
         Sender sender;
         if (!config.isEnabled() || isUnasked(code)) {

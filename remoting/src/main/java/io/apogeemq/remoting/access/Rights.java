@@ -65,9 +65,7 @@ public final class Rights {
 
     /** Checks the permission that the request was declared with. */
     public void check(RemotingCommand request) {
-        if (permission == null) {
-            return;
-        }
+        if (permission == null || isPublic()) { return; }
         if (!isUnlimited()) {
             requireCurrent();
             permission.check(request, this);
@@ -103,7 +101,10 @@ public final class Rights {
         return sender.name();
     }
 
-    Sender sender() {
+    /** Whether the request has passed under an exception that needs no right. */
+public boolean isPublic() { return sender.proof() == Proof.NONE; }
+
+Sender sender() {
         return sender;
     }
 
@@ -260,7 +261,8 @@ public final class Rights {
 
     private boolean isUnlimited() {
         return switch (sender.proof()) {
-            case NOT_ASKED, SERVER, SERVER_ADDRESS -> true;
+            case NONE -> false;
+case NOT_ASKED, SERVER, SERVER_ADDRESS -> true;
             case USER, WHITE_ADDRESS -> guard.rules().whiteAddresses().contains(sender.address());
         };
     }

@@ -15,7 +15,9 @@ import io.apogeemq.common.access.User;
 record Sender(Proof proof, String name, Secret secret, IpAddress address, boolean isForwarded) {
     /** Why the server takes the request. */
     enum Proof {
-        /** Nobody asks: access control is off, only logs, or has the request on its whitelist. */
+        /** The request needs no right, and its sender has none. */
+NONE,
+/** Nobody asks: access control is off, only logs, or has the request on its whitelist. */
         NOT_ASKED,
         /** It comes from one of {@code trustedServerAddresses}. */
         SERVER_ADDRESS,
