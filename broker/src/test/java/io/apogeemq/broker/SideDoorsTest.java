@@ -10,6 +10,7 @@ import static io.apogeemq.remoting.code.RequestCode.CHECK_TRANSACTION_STATE;
 import static io.apogeemq.remoting.code.RequestCode.COPY_JOB;
 import static io.apogeemq.remoting.code.RequestCode.DIVERT_BACKLOG;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CONFIG;
+import static io.apogeemq.remoting.code.RequestCode.GET_CONSUMER_LIST_BY_GROUP;
 import static io.apogeemq.remoting.code.RequestCode.HEART_BEAT;
 import static io.apogeemq.remoting.code.RequestCode.LOCK_BATCH_MQ;
 import static io.apogeemq.remoting.code.RequestCode.PULL_MESSAGE;
@@ -50,6 +51,7 @@ import io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.copyjob.DivertOrder;
+import io.apogeemq.remoting.protocol.group.GetConsumerListByGroupRequestHeader;
 import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
 import io.apogeemq.remoting.protocol.heartbeat.HeartbeatData;
 import io.apogeemq.remoting.protocol.heartbeat.ProducerData;
@@ -75,6 +77,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -102,12 +105,23 @@ class SideDoorsTest {
                         "transactionCheckInterval=100",
                         "transactionCheckMax=1000");
         for (String topic : List.of("wages", "open", "open-later", "open-quiet")) {
-            var header = new CreateTopicRequestHeader(topic, "TBW102", 1, 1, 6, "SINGLE_TAG", 0, false, "", false);
+            var header =
+                    new CreateTopicRequestHeader(
+                            topic, "TBW102", 1, 1, 6, "SINGLE_TAG", 0, false, "", false);
             succeeds(ROOT, RemotingCommand.request(UPDATE_AND_CREATE_TOPIC, header));
         }
-        mallory = user("mallory", allow("Topic:open*", PUB, SUB), allow("Group:CG", SUB, UPDATE), allow("Cluster:*", UPDATE, Action.GET));
+        mallory =
+                user(
+                        "mallory",
+                        allow("Topic:open*", PUB, SUB),
+                        allow("Group:CG", SUB, UPDATE),
+                        allow("Cluster:*", UPDATE, Action.GET));
         succeeds(ROOT, Appends.send("wages", "KEYS\1salary\2"));
         wage = first("wages");
+        // Here, since it takes the broker seconds to look at its members.
+        succeeds(user("fired", allow("*", SUB)), heartbeat("night-shift", "%RETRY%night-shift"));
+        succeeds(ROOT, members("night-shift"));
+        succeeds(ROOT, RemotingCommand.request(AUTH_DELETE_USER, new UserRequestHeader("fired")));
     }
 
     @AfterAll
@@ -126,7 +140,8 @@ class SideDoorsTest {
 
         succeeds(mallory, view(open));
         succeeds(mallory, view(ownDelayed));
-        for (long offset : List.of(wage.physicalOffset(), delayed, disguised, 0L)) { // 0: the journal
+        for (long offset :
+                List.of(wage.physicalOffset(), delayed, disguised, 0L)) { // 0: the journal
             assertFalse(refused(mallory, view(offset)).contains("wages"));
         }
     }
@@ -165,7 +180,8 @@ class SideDoorsTest {
         succeeds(mallory, Appends.send("open-later", elsewhere + "TIMER_DELAY_MS\001200\2"));
         succeeds(mallory, Appends.send("open-later", elsewhere + "DELAY\0011\2"));
 
-        await().atMost(PATIENCE).until(() -> call(ROOT, pull("open-later", 0)).messages().size() == 3);
+        await().atMost(PATIENCE)
+                .until(() -> call(ROOT, pull("open-later", 0)).messages().size() == 3);
     }
 
     @Test
@@ -174,10 +190,15 @@ class SideDoorsTest {
         refused(mallory, Appends.reply("wages", "somebody"));
         refused(mallory, Appends.send("unheard-of", ""));
         succeeds(mallory, Appends.send("open-new", ""));
-        refused(mallory, RemotingCommand.request(SEND_MESSAGE_V2, out -> {
-            BrokerFixture.sendHeader("wages", 0).asV2("").write(out);
-            out.put("topic", "open");
-        }, new byte[1]));
+        refused(
+                mallory,
+                RemotingCommand.request(
+                        SEND_MESSAGE_V2,
+                        out -> {
+                            BrokerFixture.sendHeader("wages", 0).asV2("").write(out);
+                            out.put("topic", "open");
+                        },
+                        new byte[1]));
     }
 
     @Test
@@ -193,13 +214,17 @@ class SideDoorsTest {
     void aTransactionOfAnotherTopicIsNeitherEndedNorShownToWhoJoinsItsGroup() {
         AtomicInteger shownToMallory = new AtomicInteger();
         AtomicInteger shownToOwner = new AtomicInteger();
-        try (RemotingClient spy = producer(mallory, "spy", CHECK_TRANSACTION_STATE, shownToMallory);
-                RemotingClient owner = producer(ROOT, "owner", CHECK_TRANSACTION_STATE, shownToOwner)) {
+        try (RemotingClient spy =
+                        producer(mallory, "spy", CHECK_TRANSACTION_STATE, shownToMallory);
+                RemotingClient owner =
+                        producer(ROOT, "owner", CHECK_TRANSACTION_STATE, shownToOwner)) {
             Answer half = succeeds(ROOT, Appends.half("wages", "payers", ""));
 
             await().atMost(PATIENCE).until(() -> shownToOwner.get() >= 2); // members take turns
 
-            assertTrue(spy.openConnection(broker.address()).isPresent() && owner.openConnection(broker.address()).isPresent());
+            assertTrue(
+                    spy.openConnection(broker.address()).isPresent()
+                            && owner.openConnection(broker.address()).isPresent());
             assertEquals(0, shownToMallory.get());
             refused(mallory, Appends.end(half, "payers", EndTransactionRequestHeader.ROLLBACK));
             succeeds(ROOT, Appends.end(half, "payers", EndTransactionRequestHeader.ROLLBACK));
@@ -211,10 +236,13 @@ class SideDoorsTest {
         AtomicInteger toMallory = new AtomicInteger();
         AtomicInteger toOwner = new AtomicInteger();
         try (RemotingClient owner = producer(ROOT, "asker", PUSH_REPLY_MESSAGE_TO_CLIENT, toOwner);
-                RemotingClient spy = producer(mallory, "asker", PUSH_REPLY_MESSAGE_TO_CLIENT, toMallory)) {
+                RemotingClient spy =
+                        producer(mallory, "asker", PUSH_REPLY_MESSAGE_TO_CLIENT, toMallory)) {
             succeeds(ROOT, Appends.reply("SampleCluster_REPLY_TOPIC", "asker"));
 
-            assertTrue(spy.openConnection(broker.address()).isPresent() && owner.openConnection(broker.address()).isPresent());
+            assertTrue(
+                    spy.openConnection(broker.address()).isPresent()
+                            && owner.openConnection(broker.address()).isPresent());
             assertEquals(List.of(1, 0), List.of(toOwner.get(), toMallory.get()));
         }
     }
@@ -223,7 +251,7 @@ class SideDoorsTest {
     void heartbeatsAndLocksAreCheckedForEveryNameInTheirBodies() {
         refused(mallory, heartbeat("payroll", "open"));
         refused(mallory, heartbeat("CG", "wages"));
-        succeeds(mallory, heartbeat("CG", "%RETRY%CG"));
+        succeeds(mallory, heartbeat("CG", "open"));
         refused(mallory, lock("payroll", "open"));
         refused(mallory, lock("CG", "wages"));
         succeeds(mallory, lock("CG", "open"));
@@ -238,13 +266,19 @@ class SideDoorsTest {
         refused(mallory, Appends.redrive("CG", "wages", 10));
         assertTrue(refused(mallory, Appends.redrive("CG", "", 10)).contains("super user"));
         var ofAnother = new RedriveOrder("payroll", DeadLetterFilter.ALL, "open", 10, false);
-        refused(mallory, RemotingCommand.request(REDRIVE_DEAD_LETTERS, new RedriveRequestHeader(RedriveRequestHeader.START, "CG"), ofAnother.toJson()));
+        refused(
+                mallory,
+                RemotingCommand.request(
+                        REDRIVE_DEAD_LETTERS,
+                        new RedriveRequestHeader(RedriveRequestHeader.START, "CG"),
+                        ofAnother.toJson()));
     }
 
     @Test
     void aUserWhoIsDeletedWhileItsPullWaitsGetsNoMessage() {
         Credentials leaver = user("leaver", allow("Topic:open-quiet", SUB), allow("Group:*", SUB));
-        CompletableFuture<Answer> waiting = broker.callAsync(RequestSignature.sign(pull("open-quiet", 20_000), leaver));
+        CompletableFuture<Answer> waiting =
+                broker.callAsync(RequestSignature.sign(pull("open-quiet", 20_000), leaver));
         await().atMost(PATIENCE).until(() -> broker.parkedPulls() == 1);
 
         succeeds(ROOT, RemotingCommand.request(AUTH_DELETE_USER, new UserRequestHeader("leaver")));
@@ -256,17 +290,36 @@ class SideDoorsTest {
     }
 
     @Test
+    void theConsumersOfADeletedUserLeaveTheirGroups() {
+        await().atMost(PATIENCE)
+                .until(() -> call(ROOT, members("night-shift")).remark().startsWith("no consumer"));
+    }
+
+    @Test
     void whoeverMayChangeSettingsCannotChangeAccessOrSeeItsSecrets() {
         succeeds(mallory, settings("traceOn=true"));
         for (String change : List.of("accessLogOnly=true", "namesrvAddr=127.0.0.1:9")) {
             assertTrue(refused(mallory, settings(change)).contains("super user"));
         }
-        for (String change : List.of("authorizationEnabled=false", "authenticationWhitelist=10", "adminAddresses=*", "initAuthenticationUser={\"username\":\"root\",\"password\":\"hush-root\"}")) {
+        for (String change :
+                List.of(
+                        "authorizationEnabled=false",
+                        "authenticationWhitelist=10",
+                        "adminAddresses=*",
+                        "initAuthenticationUser={\"username\":\"root\",\"password\":\"hush-root\"}")) {
             assertTrue(refused(ROOT, settings(change)).contains("edit the config file"));
         }
         assertNotEquals(SUCCESS, call(ROOT, settings("plainAclFile=" + directory)).code());
-        String shown = new String(succeeds(mallory, RemotingCommand.request(GET_BROKER_CONFIG, CommandHeader.EMPTY)).body(), UTF_8);
-        assertTrue(shown.contains("initAuthenticationUser=******") && !shown.contains("hush"), shown);
+        String shown =
+                new String(
+                        succeeds(
+                                        mallory,
+                                        RemotingCommand.request(
+                                                GET_BROKER_CONFIG, CommandHeader.EMPTY))
+                                .body(),
+                        UTF_8);
+        assertTrue(
+                shown.contains("initAuthenticationUser=******") && !shown.contains("hush"), shown);
 
         succeeds(ROOT, settings("accessLogOnly=true"));
         succeeds(Credentials.NONE, Appends.send("open", ""));
@@ -275,8 +328,18 @@ class SideDoorsTest {
     }
 
     private static Credentials user(String name, Rule... rules) {
-        succeeds(ROOT, RemotingCommand.request(AUTH_CREATE_USER, new UserRequestHeader(name), UserInfo.of(name, "hush-" + name, "", "").toJson()));
-        succeeds(ROOT, RemotingCommand.request(AUTH_CREATE_ACL, new AclRequestHeader("User:" + name, "", ""), AclInfo.of(name, List.of(rules)).toJson()));
+        succeeds(
+                ROOT,
+                RemotingCommand.request(
+                        AUTH_CREATE_USER,
+                        new UserRequestHeader(name),
+                        UserInfo.of(name, "hush-" + name, "", "").toJson()));
+        succeeds(
+                ROOT,
+                RemotingCommand.request(
+                        AUTH_CREATE_ACL,
+                        new AclRequestHeader("User:" + name, "", ""),
+                        AclInfo.of(name, List.of(rules)).toJson()));
         return new Credentials(name, "hush-" + name);
     }
 
@@ -285,23 +348,36 @@ class SideDoorsTest {
     }
 
     /** A member of the producer group "payers" that counts the requests with this code. */
-    private static RemotingClient producer(Credentials as, String clientId, int code, AtomicInteger count) {
+    private static RemotingClient producer(
+            Credentials as, String clientId, int code, AtomicInteger count) {
         ProcessorTable requests =
                 ProcessorTable.builder()
-                        .on(code, (request, reply) -> {
-                            count.incrementAndGet();
-                            reply.send(RemotingCommand.response(SUCCESS, null));
-                        })
+                        .on(
+                                code,
+                                (request, reply) -> {
+                                    count.incrementAndGet();
+                                    reply.send(RemotingCommand.response(SUCCESS, null));
+                                })
                         .build();
-        var client = new RemotingClient(ClientConfig.DEFAULT, broker.loops(), requests, ConnectionListener.NONE);
-        var data = new HeartbeatData(clientId, List.of(new ProducerData("payers")), List.of(), 0, false);
-        RemotingCommand heartbeat = RemotingCommand.request(HEART_BEAT, CommandHeader.EMPTY, data.toJson());
-        assertEquals(SUCCESS, BrokerFixture.get(broker.callAsync(client, RequestSignature.sign(heartbeat, as))).code());
+        var client =
+                new RemotingClient(
+                        ClientConfig.DEFAULT, broker.loops(), requests, ConnectionListener.NONE);
+        var data =
+                new HeartbeatData(
+                        clientId, List.of(new ProducerData("payers")), List.of(), 0, false);
+        RemotingCommand heartbeat =
+                RemotingCommand.request(HEART_BEAT, CommandHeader.EMPTY, data.toJson());
+        assertEquals(
+                SUCCESS,
+                BrokerFixture.get(broker.callAsync(client, RequestSignature.sign(heartbeat, as)))
+                        .code());
         return client;
     }
 
     private static MessageExt first(String topic) {
-        return await().atMost(PATIENCE).until(() -> call(ROOT, pull(topic, 0)).messages(), found -> !found.isEmpty()).get(0);
+        return await().atMost(PATIENCE)
+                .until(() -> call(ROOT, pull(topic, 0)).messages(), found -> !found.isEmpty())
+                .get(0);
     }
 
     private static long offsetOf(Answer sent) {
@@ -310,39 +386,84 @@ class SideDoorsTest {
 
     private static RemotingCommand pull(String topic, long waitMillis) {
         int flags = PullSysFlag.SUBSCRIPTION | PullSysFlag.SUSPEND;
-        return RemotingCommand.request(PULL_MESSAGE, BrokerFixture.pullHeader(topic, 0, 0, flags, waitMillis, SubscriptionData.TAG, "*"));
+        return RemotingCommand.request(
+                PULL_MESSAGE,
+                BrokerFixture.pullHeader(
+                        topic, 0, 0, flags, waitMillis, SubscriptionData.TAG, "*"));
     }
 
     private static RemotingCommand view(long offset) {
-        return RemotingCommand.request(VIEW_MESSAGE_BY_ID, new ViewMessageRequestHeader("open", offset));
+        return RemotingCommand.request(
+                VIEW_MESSAGE_BY_ID, new ViewMessageRequestHeader("open", offset));
     }
 
     private static RemotingCommand query(String topic) {
-        return RemotingCommand.request(QUERY_MESSAGE, new QueryMessageRequestHeader(topic, "salary", 32, 0, Long.MAX_VALUE, false, ""));
+        return RemotingCommand.request(
+                QUERY_MESSAGE,
+                new QueryMessageRequestHeader(topic, "salary", 32, 0, Long.MAX_VALUE, false, ""));
     }
 
     private static RemotingCommand heartbeat(String group, String topic) {
-        var subscription = new SubscriptionData(topic, "*", SubscriptionData.TAG, 1, Set.of(), Set.of(), false);
-        var consumer = new ConsumerData(group, ConsumeType.values()[0], MessageModel.CLUSTERING, ConsumeFrom.values()[0], List.of(subscription), false);
-        return RemotingCommand.request(HEART_BEAT, CommandHeader.EMPTY, new HeartbeatData("c", List.of(), List.of(consumer), 0, false).toJson());
+        var subscriptions =
+                Stream.of("open-quiet", topic)
+                        .map(
+                                it ->
+                                        new SubscriptionData(
+                                                it,
+                                                "*",
+                                                SubscriptionData.TAG,
+                                                1,
+                                                Set.of(),
+                                                Set.of(),
+                                                false))
+                        .toList();
+        var consumer =
+                new ConsumerData(
+                        group,
+                        ConsumeType.values()[0],
+                        MessageModel.CLUSTERING,
+                        ConsumeFrom.values()[0],
+                        subscriptions,
+                        false);
+        return RemotingCommand.request(
+                HEART_BEAT,
+                CommandHeader.EMPTY,
+                new HeartbeatData("c", List.of(), List.of(consumer), 0, false).toJson());
+    }
+
+    private static RemotingCommand members(String group) {
+        return RemotingCommand.request(
+                GET_CONSUMER_LIST_BY_GROUP, new GetConsumerListByGroupRequestHeader(group));
     }
 
     private static RemotingCommand lock(String group, String topic) {
-        var queues = List.of(new MessageQueue("open", "brk-a", 0), new MessageQueue(topic, "brk-a", 0));
-        return RemotingCommand.request(LOCK_BATCH_MQ, CommandHeader.EMPTY, new LockBatchRequestBody(group, "c", queues, true).toJson());
+        var queues =
+                List.of(new MessageQueue("open", "brk-a", 0), new MessageQueue(topic, "brk-a", 0));
+        return RemotingCommand.request(
+                LOCK_BATCH_MQ,
+                CommandHeader.EMPTY,
+                new LockBatchRequestBody(group, "c", queues, true).toJson());
     }
 
     private static RemotingCommand copy(String from, String to) {
-        var order = new CopyOrder("job", "brk-a", from, to, false, List.of(new CopyRange(0, 0, 1)), 0);
-        return RemotingCommand.request(COPY_JOB, new CopyJobRequestHeader(CopyJobRequestHeader.START, "job"), order.toJson());
+        var order =
+                new CopyOrder("job", "brk-a", from, to, false, List.of(new CopyRange(0, 0, 1)), 0);
+        return RemotingCommand.request(
+                COPY_JOB,
+                new CopyJobRequestHeader(CopyJobRequestHeader.START, "job"),
+                order.toJson());
     }
 
     private static RemotingCommand divert(String from, String to) {
-        return RemotingCommand.request(DIVERT_BACKLOG, CommandHeader.EMPTY, new DivertOrder("CG", from, "CG", to, 0, true, false).toJson());
+        return RemotingCommand.request(
+                DIVERT_BACKLOG,
+                CommandHeader.EMPTY,
+                new DivertOrder("CG", from, "CG", to, 0, true, false).toJson());
     }
 
     private static RemotingCommand settings(String line) {
-        return RemotingCommand.request(UPDATE_BROKER_CONFIG, CommandHeader.EMPTY, line.getBytes(UTF_8));
+        return RemotingCommand.request(
+                UPDATE_BROKER_CONFIG, CommandHeader.EMPTY, line.getBytes(UTF_8));
     }
 
     private static Answer call(Credentials as, RemotingCommand request) {

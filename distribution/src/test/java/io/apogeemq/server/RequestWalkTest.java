@@ -4,6 +4,7 @@ import static io.apogeemq.remoting.code.ResponseCode.NO_PERMISSION;
 import static io.apogeemq.remoting.code.ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
 import static io.apogeemq.remoting.code.ResponseCode.SUCCESS;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -48,7 +49,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -69,7 +69,8 @@ class RequestWalkTest {
             Map.of(
                     "authorizationEnabled", "true",
                     "initAuthenticationUser", "{\"username\":\"root\",\"password\":\"hush-root\"}",
-                    "innerClientAuthenticationCredentials", "{\"accessKey\":\"in\",\"secretKey\":\"hush-in\"}");
+                    "innerClientAuthenticationCredentials",
+                            "{\"accessKey\":\"in\",\"secretKey\":\"hush-in\"}");
 
     private static final String LOOKUPS =
             """
@@ -122,9 +123,26 @@ class RequestWalkTest {
         elections.start();
         controller = new Server("Controller", "127.0.0.1:" + port, elections.permissions());
 
-        List<String> words = new ArrayList<>(List.of("listenPort=0", "brokerIP1=127.0.0.1", "brokerIP2=127.0.0.1", "bindAddress=127.0.0.1", "brokerName=b", "namesrvAddr=" + nameServer.address(), "mappedFileSizeCommitLog=8m", "diskSpaceReserve=64k"));
+        List<String> words =
+                new ArrayList<>(
+                        List.of(
+                                "listenPort=0",
+                                "brokerIP1=127.0.0.1",
+                                "brokerIP2=127.0.0.1",
+                                "bindAddress=127.0.0.1",
+                                "brokerName=b",
+                                "namesrvAddr=" + nameServer.address(),
+                                "mappedFileSizeCommitLog=8m",
+                                "diskSpaceReserve=64k"));
         ACCESS.forEach((key, value) -> words.add(key + "=" + value));
-        BrokerServer messages = parts.add(new BrokerServer(BrokerConfig.of(BrokerConfigKeys.SCHEMA.resolver().words(words).resolve(), Optional.empty(), directory), loops));
+        BrokerServer messages =
+                parts.add(
+                        new BrokerServer(
+                                BrokerConfig.of(
+                                        BrokerConfigKeys.SCHEMA.resolver().words(words).resolve(),
+                                        Optional.empty(),
+                                        directory),
+                                loops));
         messages.start();
         broker = new Server("Broker", messages.address(), messages.permissions());
 
@@ -140,8 +158,12 @@ class RequestWalkTest {
     @Test
     void withoutASignatureOnlyLookupsAreAnswered() {
         assertEquals(names("WHO_AM_I"), passing(broker, Credentials.NONE, Guard.NOT_AUTHENTICATED));
-        assertEquals(names(LOOKUPS + " WHO_AM_I"), passing(nameServer, Credentials.NONE, Guard.NOT_AUTHENTICATED));
-        assertEquals(names(MASTERS + " WHO_AM_I"), passing(controller, Credentials.NONE, Guard.NOT_AUTHENTICATED));
+        assertEquals(
+                names(LOOKUPS + " WHO_AM_I"),
+                passing(nameServer, Credentials.NONE, Guard.NOT_AUTHENTICATED));
+        assertEquals(
+                names(MASTERS + " WHO_AM_I"),
+                passing(controller, Credentials.NONE, Guard.NOT_AUTHENTICATED));
     }
 
     @Test
@@ -164,15 +186,40 @@ class RequestWalkTest {
     void whoeverMayDeleteATopicNeedsNoRightAtTheNameServer() {
         Credentials owner = new Credentials("owner", "hush-owner");
         createUser(owner);
-        byte[] acl = AclInfo.of("owner", List.of(Rule.allow(Resource.parse("Topic:drafts"), Action.DELETE))).toJson();
-        succeeds(broker, ROOT, RemotingCommand.request(RequestCode.AUTH_CREATE_ACL, new AclRequestHeader("User:owner", "", ""), acl));
+        byte[] acl =
+                AclInfo.of(
+                                "owner",
+                                List.of(Rule.allow(Resource.parse("Topic:drafts"), Action.DELETE)))
+                        .toJson();
+        succeeds(
+                broker,
+                ROOT,
+                RemotingCommand.request(
+                        RequestCode.AUTH_CREATE_ACL,
+                        new AclRequestHeader("User:owner", "", ""),
+                        acl));
         createTopic("drafts");
         var ofRoute = new DeleteTopicInNamesrvRequestHeader("drafts", "DefaultCluster");
 
-        assertEquals(NO_PERMISSION, call(nameServer, owner, RemotingCommand.request(RequestCode.DELETE_TOPIC_IN_NAMESRV, ofRoute)).code());
-        succeeds(broker, owner, RemotingCommand.request(RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicRequestHeader("drafts")));
-        Awaitility.await().atMost(PATIENCE).until(() -> !hasRoute("drafts"));
-        succeeds(nameServer, owner, RemotingCommand.request(RequestCode.DELETE_TOPIC_IN_NAMESRV, ofRoute));
+        assertEquals(
+                NO_PERMISSION,
+                call(
+                                nameServer,
+                                owner,
+                                RemotingCommand.request(
+                                        RequestCode.DELETE_TOPIC_IN_NAMESRV, ofRoute))
+                        .code());
+        succeeds(
+                broker,
+                owner,
+                RemotingCommand.request(
+                        RequestCode.DELETE_TOPIC_IN_BROKER,
+                        new DeleteTopicRequestHeader("drafts")));
+        await().atMost(PATIENCE).until(() -> !hasRoute("drafts"));
+        succeeds(
+                nameServer,
+                owner,
+                RemotingCommand.request(RequestCode.DELETE_TOPIC_IN_NAMESRV, ofRoute));
     }
 
     @Test
@@ -180,16 +227,38 @@ class RequestWalkTest {
         byte[] off = "authorizationEnabled=false".getBytes(UTF_8);
         Map<Server, List<Integer>> codes =
                 Map.of(
-                        broker, List.of(RequestCode.GET_BROKER_CONFIG, RequestCode.UPDATE_BROKER_CONFIG),
-                        nameServer, List.of(RequestCode.GET_NAMESRV_CONFIG, RequestCode.UPDATE_NAMESRV_CONFIG),
-                        controller, List.of(RequestCode.GET_CONTROLLER_CONFIG, RequestCode.UPDATE_CONTROLLER_CONFIG));
+                        broker,
+                                List.of(
+                                        RequestCode.GET_BROKER_CONFIG,
+                                        RequestCode.UPDATE_BROKER_CONFIG),
+                        nameServer,
+                                List.of(
+                                        RequestCode.GET_NAMESRV_CONFIG,
+                                        RequestCode.UPDATE_NAMESRV_CONFIG),
+                        controller,
+                                List.of(
+                                        RequestCode.GET_CONTROLLER_CONFIG,
+                                        RequestCode.UPDATE_CONTROLLER_CONFIG));
 
         codes.forEach(
                 (server, showAndChange) -> {
-                    String shown = succeeds(server, ROOT, RemotingCommand.request(showAndChange.get(0), CommandHeader.EMPTY)).body();
+                    String shown =
+                            succeeds(
+                                            server,
+                                            ROOT,
+                                            RemotingCommand.request(
+                                                    showAndChange.get(0), CommandHeader.EMPTY))
+                                    .body();
                     assertTrue(shown.contains("initAuthenticationUser=******"), shown);
                     assertFalse(shown.contains("hush"), shown);
-                    assertEquals(NO_PERMISSION, call(server, ROOT, RemotingCommand.request(showAndChange.get(1), CommandHeader.EMPTY, off)).code());
+                    assertEquals(
+                            NO_PERMISSION,
+                            call(
+                                            server,
+                                            ROOT,
+                                            RemotingCommand.request(
+                                                    showAndChange.get(1), CommandHeader.EMPTY, off))
+                                    .code());
                 });
     }
 
@@ -198,13 +267,17 @@ class RequestWalkTest {
         NamesrvConfig config = NamesrvConfig.of(directory, Map.of("authenticationEnabled", "true"));
 
         assertFalse(config.access().isEnabled());
-        assertTrue(config.accessSummary().endsWith("until innerClientAuthenticationCredentials is set"));
+        assertTrue(
+                config.accessSummary()
+                        .endsWith("until innerClientAuthenticationCredentials is set"));
     }
 
     @Test
     void theManualListsWhatEachRequestNeeds() throws IOException {
         String manual = Files.readString(MANUAL);
-        String expected = manual.substring(0, manual.indexOf(TABLES)) + String.join("\n", table(broker), table(nameServer), table(controller));
+        String expected =
+                manual.substring(0, manual.indexOf(TABLES))
+                        + String.join("\n", table(broker), table(nameServer), table(controller));
 
         if (Boolean.getBoolean("docs.write")) {
             Files.writeString(MANUAL, expected);
@@ -218,10 +291,22 @@ class RequestWalkTest {
         server.permissions()
                 .forEach(
                         (code, permission) ->
-                                rows.computeIfAbsent(permission + " | " + (permission.isAdministrative() ? "yes" : ""), any -> new TreeSet<>())
+                                rows.computeIfAbsent(
+                                                permission
+                                                        + " | "
+                                                        + (permission.isAdministrative()
+                                                                ? "yes"
+                                                                : ""),
+                                                any -> new TreeSet<>())
                                         .add(RequestCode.nameOf(code) + " (" + code + ")"));
-        StringBuilder text = new StringBuilder("### " + server.title() + "\n\n| needs | admin | requests |\n|---|---|---|\n");
-        rows.forEach((needs, names) -> text.append("| " + needs + " | " + String.join(", ", names) + " |\n"));
+        StringBuilder text =
+                new StringBuilder(
+                        "### "
+                                + server.title()
+                                + "\n\n| needs | admin | requests |\n|---|---|---|\n");
+        rows.forEach(
+                (needs, names) ->
+                        text.append("| " + needs + " | " + String.join(", ", names) + " |\n"));
         return text.toString();
     }
 
@@ -231,12 +316,17 @@ class RequestWalkTest {
         RequestCode.names()
                 .forEach(
                         (code, name) -> {
-                            Answer answer = call(server, as, RemotingCommand.request(code, namingAll(), BODY.getBytes(UTF_8)));
+                            Answer answer =
+                                    call(
+                                            server,
+                                            as,
+                                            RemotingCommand.request(
+                                                    code, namingAll(), BODY.getBytes(UTF_8)));
                             if (!server.permissions().containsKey(code)) {
                                 assertEquals(REQUEST_CODE_NOT_SUPPORTED, answer.code(), name);
-                            } else if (answer.code() != NO_PERMISSION || !answer.remark().startsWith(refusal)) {
+                            } else if (answer.code() != NO_PERMISSION
+                                    || !answer.remark().startsWith(refusal)) {
                                 passing.add(name);
-                                System.out.println(server.title() + " " + name + ": " + answer.code() + " " + answer.remark());
                             }
                         });
         return passing;
@@ -246,8 +336,10 @@ class RequestWalkTest {
     private static CommandHeader namingAll() {
         return out -> {
             List.of("topic", "b").forEach(field -> out.put(field, "orders"));
-            List.of("consumerGroup", "group", "groupName", "producerGroup", "srcGroup", "destGroup").forEach(field -> out.put(field, "g"));
-            List.of("offset", "commitLogOffset", "tranStateTableOffset").forEach(field -> out.put(field, 0));
+            List.of("consumerGroup", "group", "groupName", "producerGroup", "srcGroup", "destGroup")
+                    .forEach(field -> out.put(field, "g"));
+            List.of("offset", "commitLogOffset", "tranStateTableOffset")
+                    .forEach(field -> out.put(field, 0));
             out.put("commitOrRollback", 8);
             out.put("clientID", "c");
             out.put("msgId", "");
@@ -257,17 +349,28 @@ class RequestWalkTest {
 
     private static void createUser(Credentials user) {
         byte[] body = UserInfo.of(user.accessKey(), user.secretKey(), "", "").toJson();
-        succeeds(broker, ROOT, RemotingCommand.request(RequestCode.AUTH_CREATE_USER, new UserRequestHeader(user.accessKey()), body));
+        succeeds(
+                broker,
+                ROOT,
+                RemotingCommand.request(
+                        RequestCode.AUTH_CREATE_USER,
+                        new UserRequestHeader(user.accessKey()),
+                        body));
     }
 
     private static void createTopic(String topic) {
-        var header = new CreateTopicRequestHeader(topic, "TBW102", 1, 1, 6, "SINGLE_TAG", 0, false, "", false);
-        succeeds(broker, ROOT, RemotingCommand.request(RequestCode.UPDATE_AND_CREATE_TOPIC, header));
-        Awaitility.await().atMost(PATIENCE).until(() -> hasRoute(topic));
+        var header =
+                new CreateTopicRequestHeader(
+                        topic, "TBW102", 1, 1, 6, "SINGLE_TAG", 0, false, "", false);
+        succeeds(
+                broker, ROOT, RemotingCommand.request(RequestCode.UPDATE_AND_CREATE_TOPIC, header));
+        await().atMost(PATIENCE).until(() -> hasRoute(topic));
     }
 
     private static boolean hasRoute(String topic) {
-        var lookup = RemotingCommand.request(RequestCode.GET_ROUTEINFO_BY_TOPIC, out -> out.put("topic", topic));
+        var lookup =
+                RemotingCommand.request(
+                        RequestCode.GET_ROUTEINFO_BY_TOPIC, out -> out.put("topic", topic));
         return call(nameServer, Credentials.NONE, lookup).code() == SUCCESS;
     }
 
@@ -278,9 +381,11 @@ class RequestWalkTest {
     }
 
     private static Answer call(Server server, Credentials as, RemotingCommand request) {
-        RemotingCommand response = client.signingWith(as).call(server.address(), request, PATIENCE).join();
+        RemotingCommand response =
+                client.signingWith(as).call(server.address(), request, PATIENCE).join();
         try {
-            return new Answer(response.code(), response.remark(), new String(response.bodyBytes(), UTF_8));
+            return new Answer(
+                    response.code(), response.remark(), new String(response.bodyBytes(), UTF_8));
         } finally {
             response.release();
         }

@@ -80,8 +80,15 @@ record NamesrvRequests(
                         topics::withUnitSubscriptionOnly,
                         ANYBODY,
                         admin)
-                .on(DELETE_TOPIC_IN_NAMESRV, routeAdmin::deleteTopic, SUPER_USER.except("if the brokers have deleted it already", routeAdmin::hasNoRoute, ANYBODY), registry)
-                .on(REGISTER_TOPIC_IN_NAMESRV, routeAdmin::registerTopic, SUPER_USER, registry)
+                .on(
+                        DELETE_TOPIC_IN_NAMESRV,
+                        routeAdmin::deleteTopic,
+                        SUPER_USER.except(
+                                "if the brokers have deleted it already",
+                                routeAdmin::hasNoRoute,
+                                ANYBODY),
+                        registry)
+                .on(REGISTER_TOPIC_IN_NAMESRV, routeAdmin::registerTopic, SERVER, registry)
                 .on(
                         WIPE_WRITE_PERM_OF_BROKER,
                         routeAdmin::wipeWritePermission,

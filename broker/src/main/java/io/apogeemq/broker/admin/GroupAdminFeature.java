@@ -140,7 +140,7 @@ public final class GroupAdminFeature {
         host.serve(
                 QUERY_TOPIC_CONSUME_BY_WHO,
                 progress::groupsOfTopic,
-                Permission.topic(GET, SUB),
+                Permission.topic(SUB, GET),
                 ADMIN,
                 ANY_ROLE);
         host.serve(
@@ -171,7 +171,7 @@ public final class GroupAdminFeature {
                 ADMIN,
                 ANY_ROLE);
         host.serve(
-                QUERY_CONSUME_QUEUE, queues::entries, Permission.topic(GET, SUB), ADMIN, ANY_ROLE);
+                QUERY_CONSUME_QUEUE, queues::entries, Permission.topic(SUB, GET), ADMIN, ANY_ROLE);
 
         var reset =
                 new OffsetReset(
@@ -199,13 +199,16 @@ public final class GroupAdminFeature {
         host.serve(
                 CLONE_GROUP_OFFSET,
                 reset::cloneGroup,
-                Permission.group("destGroup", UPDATE).and(Permission.group("srcGroup", GET, SUB)),
+                Permission.group("destGroup", UPDATE)
+                        .and(Permission.group("srcGroup", SUB, GET))
+                        .describedAs(
+                                "Update on the target group, and Sub or Get on the source group"),
                 ADMIN,
                 MASTER);
         host.serve(
                 PREVIEW_CLONE_OFFSET,
                 reset::previewClone,
-                Permission.group("srcGroup", GET, SUB),
+                Permission.group("srcGroup", SUB, GET),
                 ADMIN,
                 MASTER);
     }

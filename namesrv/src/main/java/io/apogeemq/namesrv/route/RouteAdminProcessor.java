@@ -43,18 +43,22 @@ public final class RouteAdminProcessor {
         return now.topics().find(header.topic()).stream()
                 .flatMap(known -> known.brokerNames().stream())
                 .map(name -> now.requireGroup(name).cluster())
-                .noneMatch(cluster -> header.clusterName().isEmpty() || cluster.equals(header.clusterName()));
+                .noneMatch(
+                        cluster ->
+                                header.clusterName().isEmpty()
+                                        || cluster.equals(header.clusterName()));
     }
 
     /** DELETE_TOPIC_IN_NAMESRV (216). */
     public void deleteTopic(RemotingCommand request, Reply reply) {
         DeleteTopicInNamesrvRequestHeader header =
                 DeleteTopicInNamesrvRequestHeader.read(request.fields());
-        if (reply.rights().isPublic()) { // it had no route; a newer one is not this sender's to delete
-reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
-return;
-}
-routes.deleteTopic(header.topic(), header.clusterName());
+        if (reply.rights()
+                .isPublic()) { // it had no route; a newer one is not this sender's to delete
+            reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+            return;
+        }
+        routes.deleteTopic(header.topic(), header.clusterName());
         log.info(
                 "deletion of a topic requested topic={} cluster={}",
                 header.topic(),

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes changes and refusals to the logger {@value #LOGGER}, one JSON object a line.
  *
- * <p>Every change gets a line. Refusals are limited by {@link RecentRefusals}, so they can neither
+ * <p>Every change gets a line. Refusals and failures are limited by {@link RecentRefusals}, so they can neither
  * fill the disk nor crowd out changes. Lines that find the queue full are dropped, and the next one
  * has their number.
  *
@@ -97,9 +97,19 @@ public final class AuditLog {
             }
         }
 
-        synchronized void end(int responseCode) {
+        synchronized void end(int responseCode, String remark) {
             if (responseCode == ResponseCode.NO_PERMISSION) {
-                return; // nothing has changed, and refusals are limited
+                if (!remark.startsWith(
+                        Guard.NOT_AUTHORIZED)) { // by the handler, so it has no line yet
+                    refused(true, sender.name(), sender.address(), code, cut(remark));
+                }
+                return;
+            }
+            // Any user can make changes fail, as often as it likes.
+            long key =
+                    key(sender.name(), sender.address(), code, details.hashCode() + responseCode);
+            if (responseCode != ResponseCode.SUCCESS && !hasRoomFor(key)) {
+                return;
             }
             Map<String, String> texts = new TreeMap<>();
             details.forEach((name, values) -> texts.put(name, String.join(",", values)));
@@ -142,8 +152,7 @@ public final class AuditLog {
     void refused(boolean isReal, String user, IpAddress from, String request, String why) {
         refusals.increment();
         long key = key(user, from, request.hashCode(), why.hashCode() + (isReal ? 1 : 0));
-        if (!recent.isNew(key) || !recent.takeLine()) {
-            repeats.incrementAndGet();
+        if (!hasRoomFor(key)) {
             return;
         }
         long unlogged = repeats.getAndSet(0);
@@ -164,6 +173,14 @@ public final class AuditLog {
                     why,
                     refusals.sum());
         }
+    }
+
+    private boolean hasRoomFor(long key) {
+        boolean hasRoom = recent.isNew(key) && recent.takeLine();
+        if (!hasRoom) {
+            repeats.incrementAndGet();
+        }
+        return hasRoom;
     }
 
     private static long key(String user, IpAddress from, int request, int subject) {

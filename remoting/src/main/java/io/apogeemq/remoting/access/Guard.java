@@ -156,7 +156,8 @@ public final class Guard implements AutoCloseable {
         int code = request.code();
         IpAddress from = IpAddress.of(peer);
         if (permission.kind() == Kind.PUBLIC) {
-            return new Rights(this, Sender.nameless(Proof.NONE, from, false), code, permission, null);
+            return new Rights(
+                    this, Sender.nameless(Proof.NONE, from, false), code, permission, null);
         }
         boolean isForwarded = request.fields().has(Forwarded.ADDRESS);
         Sender sender;

@@ -162,6 +162,11 @@ public final class Permission {
                 });
     }
 
+    /** The same with another text for the manual. */
+    public Permission describedAs(String other) {
+        return new Permission(kind, other, check, isForServers, exceptional);
+    }
+
     /** The same for a request that changes nothing: it is left out of the audit log. */
     public Permission reading() {
         requirePlain();

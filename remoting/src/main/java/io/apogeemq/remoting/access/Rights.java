@@ -65,7 +65,9 @@ public final class Rights {
 
     /** Checks the permission that the request was declared with. */
     public void check(RemotingCommand request) {
-        if (permission == null || isPublic()) { return; }
+        if (permission == null || isPublic()) {
+            return;
+        }
         if (!isUnlimited()) {
             requireCurrent();
             permission.check(request, this);
@@ -83,9 +85,9 @@ public final class Rights {
     }
 
     /** Tells the audit log how the request ended. */
-    public void answered(int responseCode) {
+    public void answered(RemotingCommand response) {
         if (change != null) {
-            change.end(responseCode);
+            change.end(response.code(), response.remark());
         }
     }
 
@@ -102,9 +104,11 @@ public final class Rights {
     }
 
     /** Whether the request has passed under an exception that needs no right. */
-public boolean isPublic() { return sender.proof() == Proof.NONE; }
+    public boolean isPublic() {
+        return sender.proof() == Proof.NONE;
+    }
 
-Sender sender() {
+    Sender sender() {
         return sender;
     }
 
@@ -262,7 +266,7 @@ Sender sender() {
     private boolean isUnlimited() {
         return switch (sender.proof()) {
             case NONE -> false;
-case NOT_ASKED, SERVER, SERVER_ADDRESS -> true;
+            case NOT_ASKED, SERVER, SERVER_ADDRESS -> true;
             case USER, WHITE_ADDRESS -> guard.rules().whiteAddresses().contains(sender.address());
         };
     }

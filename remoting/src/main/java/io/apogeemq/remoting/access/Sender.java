@@ -16,8 +16,8 @@ record Sender(Proof proof, String name, Secret secret, IpAddress address, boolea
     /** Why the server takes the request. */
     enum Proof {
         /** The request needs no right, and its sender has none. */
-NONE,
-/** Nobody asks: access control is off, only logs, or has the request on its whitelist. */
+        NONE,
+        /** Nobody asks: access control is off, only logs, or has the request on its whitelist. */
         NOT_ASKED,
         /** It comes from one of {@code trustedServerAddresses}. */
         SERVER_ADDRESS,

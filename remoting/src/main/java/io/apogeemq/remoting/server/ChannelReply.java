@@ -106,7 +106,7 @@ final class ChannelReply implements Reply {
             inFlight.decrementAndGet();
             connection.deferredReplies().decrementAndGet();
         }
-        rights.answered(response.code());
+        rights.answered(response);
         if (times != null) {
             timer.answered(times, kind(response, before == DEFERRED), startNanos);
         }

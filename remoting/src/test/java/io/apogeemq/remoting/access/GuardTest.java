@@ -384,6 +384,22 @@ class GuardTest {
     }
 
     @Test
+    void aChangeThatItsHandlerRefusesOrFailsIsLoggedOnceAMinute() {
+        start(ON);
+
+        for (int result : List.of(ResponseCode.NO_PERMISSION, ResponseCode.SYSTEM_ERROR)) {
+            server.result = result;
+            for (int i = 0; i < 3; i++) {
+                assertEquals(result, server.call(ALICE, DELETE_TOPIC_IN_BROKER, "orders").code());
+            }
+        }
+
+        assertEquals(
+                List.of("refused", "change"),
+                server.audited().stream().map(line -> line.requireString("event")).toList());
+    }
+
+    @Test
     void thousandsOfWrongPasswordsTakeTwoLinesAndStopNobodyElse() {
         start(ON);
 

@@ -55,6 +55,7 @@ final class GuardedServer implements AutoCloseable {
     final AtomicInteger handled = new AtomicInteger();
     volatile Rights lastRights;
     volatile boolean isLogOnly;
+    volatile int result = ResponseCode.SUCCESS;
     volatile long nanos;
 
     private final EventLoops loops = new EventLoops("test-io", 2, EventLoops.Transport.AUTO);
@@ -113,7 +114,7 @@ final class GuardedServer implements AutoCloseable {
     private void handle(RemotingCommand request, Reply reply) {
         handled.incrementAndGet();
         lastRights = reply.rights();
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+        reply.send(RemotingCommand.response(result, null));
     }
 
     void know(String whiteAddresses, User... users) {
