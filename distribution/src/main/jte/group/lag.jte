@@ -9,7 +9,11 @@
 !{var page = view.queues();}
 !{long largest = Math.max(1, page.items().stream().mapToLong(GroupPages.Queue::lag).max().orElse(0));}
 @template.group.frame(ui = ui, group = row.group(), tab = "lag", badges = @`
-  <span id="state" data-live="3">@template.group.state(ui = ui, row = row)</span>
+  <span id="state" data-live="3">@template.group.state(ui = ui, row = row)
+    @if(view.leases().isPresent())
+      <span class="badge info" title="${ui.t("group.pop.hint")}">POP</span>
+    @endif
+  </span>
 `, content = @`
   <div id="figures" data-live="3">
     @template.ui.problems(ui = ui, problems = view.problems())
@@ -18,6 +22,9 @@
       @template.ui.stat(label = ui.t("group.age"), value = row.lag() > 0 ? ui.duration(row.oldestAgeMillis()) : Ui.UNKNOWN)
       @template.ui.stat(label = ui.t("group.rate"), value = row.waitingRetries().isPresent() ? ui.rate(row.consumeTps()) : Ui.UNKNOWN, note = ui.t("group.rate.window"))
       @template.ui.stat(label = ui.t("group.members"), value = ui.number(row.members()), href = home.slash("members").url())
+      @if(view.leases().isPresent())
+        @template.ui.stat(label = ui.t("group.leases"), value = ui.number(view.leases()), note = ui.t("group.leases.note"))
+      @endif
       @template.ui.stat(label = ui.t("group.retries"), value = ui.number(row.waitingRetries()))
       @template.ui.stat(label = ui.t("nav.dlq"), value = ui.number(row.deadLetters()), href = Link.to("dlq", row.group()).url(), tone = row.deadLetters() > 0 ? "bad" : "")
     </div>
@@ -42,7 +49,7 @@
           <th scope="col">${ui.t("message.queue")}</th>
           <th scope="col" class="num">${ui.t("group.brokerOffset")}</th>
           <th scope="col" class="num">${ui.t("group.consumerOffset")}</th>
-          <th scope="col" class="num">${ui.t("group.inFlight")}</th>
+          <th scope="col" class="num">${ui.t(page.items().stream().allMatch(GroupPages.Queue::popping) ? "group.leases" : "group.inFlight")}</th>
           @template.ui.sortable(ui = ui, page = page, column = "lag", text = ui.t("group.lag"), numeric = true)
           @template.ui.sortable(ui = ui, page = page, column = "age", text = ui.t("group.age"), numeric = true)
         </tr></thead>
@@ -51,6 +58,7 @@
             <tr>
               <th scope="row">
                 <a href="${Link.topic(queue.topic()).url()}">${queue.topic()}</a>
+                @if(queue.popping())@template.ui.badge(tone = "info", text = "POP")@endif
                 @if(queue.paused())@template.ui.badge(tone = "warn", text = ui.t("group.state.PAUSED"))@endif
               </th>
               <td class="muted">${queue.brokerName()} / ${queue.queueId()}</td>

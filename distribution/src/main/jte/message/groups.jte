@@ -18,7 +18,7 @@
       </tr></thead>
       <tbody>
         @for(GroupState state : view.groups())
-          !{String tone = switch (state.state()) { case CONSUMED, CONSUMED_AFTER_REDRIVE -> "ok"; case DEAD_LETTER -> "bad"; case RETRYING -> "warn"; case WAITING, IN_FLIGHT, REDRIVEN -> "info"; default -> "plain"; };}
+          !{String tone = switch (state.state()) { case CONSUMED, CONSUMED_AFTER_REDRIVE -> "ok"; case DEAD_LETTER -> "bad"; case RETRYING -> "warn"; case WAITING, IN_FLIGHT, POPPED, REDRIVEN -> "info"; default -> "plain"; };}
           <tr>
             <th scope="row"><a href="${Link.group(state.group()).url()}">${state.group()}</a></th>
             <td>@template.ui.badge(tone = tone, text = ui.t("message.state." + state.state())) <span class="muted">${state.problem()}</span></td>

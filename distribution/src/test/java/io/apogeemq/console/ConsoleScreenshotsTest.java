@@ -113,7 +113,7 @@ class ConsoleScreenshotsTest {
         for (String path :
                 ("topics topics/orders topics/orders/messages topics/orders/send"
                                 + " topics/orders/consumers topics/orders/producers"
-                                + " topics/orders/settings topics/orders/route messages groups"
+                                + " topics/orders/settings topics/orders/route messages groups groups/mailer"
                                 + " groups/warehouse-export groups/billing/members groups/billing/settings"
                                 + " groups/warehouse-export/reset dlq dlq/billing brokers"
                                 + " brokers/broker-a brokers/broker-a/status timers transactions transactions/given-up"

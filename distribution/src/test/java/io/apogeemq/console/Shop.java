@@ -4,12 +4,14 @@ import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.MessageListener;
 import io.apogeemq.client.consumer.PushConsumer;
+import io.apogeemq.client.consumer.SimpleConsumer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.e2e.Deadline;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,6 +20,7 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /** The applications of a web shop, which give a cluster something to show. */
 final class Shop implements AutoCloseable {
@@ -66,7 +69,8 @@ final class Shop implements AutoCloseable {
                     return ConsumeResult.SUCCESS;
                 });
         leaveWorkUnderWay();
-    }
+leaseNotifications();
+}
 
     /** Sends in waves until told; returns the id of the last order. */
     String tradeUntil(BooleanSupplier isDone) {
@@ -95,6 +99,18 @@ final class Shop implements AutoCloseable {
 
     private ConsumeResult bill(MessageExt order) {
         return order.queueOffset() % 23 == 3 ? ConsumeResult.DEAD_LETTER : ConsumeResult.SUCCESS;
+    }
+
+    private void leaseNotifications() {
+        SimpleConsumer mailer = SimpleConsumer.builder().connections(connections("mailer-1")).group("mailer").subscribe("notifications")
+                .consumeFrom(ConsumeFrom.CONSUME_FROM_FIRST_OFFSET).invisibleTime(Duration.ofHours(1)).build();
+        closers.push(mailer::close);
+        IntStream.range(0, 40).forEach(i -> checkout.send(order("notifications").build()));
+        try {
+            mailer.receive(12, Deadline.LONG);
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
     }
 
     private void leaveWorkUnderWay() {

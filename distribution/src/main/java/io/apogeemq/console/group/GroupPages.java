@@ -56,9 +56,10 @@ public final class GroupPages {
             long brokerOffset,
             long consumerOffset,
             long lag,
-            @Doc("The part of the lag that members have pulled") long inFlight,
+            @Doc("The part of the lag that members have pulled, or leased") long inFlight,
             OptionalLong oldestAgeMillis,
-            boolean paused) {
+            boolean paused,
+@Doc("Members pop it: consumerOffset is the first unacknowledged message") boolean popping) {
 
         private static Queue of(TopicLag topic, QueueLag queue) {
             return new Queue(
@@ -70,7 +71,7 @@ public final class GroupPages {
                     queue.lag().behind(),
                     queue.lag().inFlight(),
                     queue.lag().oldestAgeMillis(),
-                    topic.isPaused());
+                    topic.isPaused(), topic.isPopping());
         }
     }
 
@@ -80,6 +81,7 @@ public final class GroupPages {
             @Doc("Until no lag is left, at the recent pace; absent if unknown or never")
                     OptionalLong catchUpMillis,
             @Doc("Whether the lag does not shrink") boolean fallingBehind,
+@Doc("Messages that members have popped and not acknowledged; absent unless the group pops") OptionalLong leases,
             Page<Queue> queues,
             List<String> problems) {}
 
@@ -161,13 +163,16 @@ public final class GroupPages {
         return new Progress(
                 GroupRow.of(current),
                 isFallingBehind ? OptionalLong.empty() : lag.catchUpMillis(),
-                isFallingBehind,
-                query.paging().of(queues, COLUMNS, "queue"),
+                isFallingBehind, leases(topics), query.paging().of(queues, COLUMNS, "queue"),
                 all.isDenied()
                         ? Stream.concat(answers.problems().stream(), all.problems().stream())
                                 .distinct()
                                 .toList()
                         : answers.problems());
+    }
+
+    private static OptionalLong leases(List<TopicLag> topics) {
+        return topics.stream().filter(TopicLag::isPopping).mapToLong(it -> it.lag().inFlight()).reduce(Long::sum);
     }
 
     private Diagnosis explain(Call call, Name name) {

@@ -14,6 +14,7 @@ import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.protocol.group.ConsumerConnection;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.lag.QueueLag;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -114,8 +115,8 @@ final class GroupStates {
     }
 
     private State byOffset(String group, MessageExt stored) {
-        Optional<QueueLag> queue =
-                admin.backlog().onBroker(broker.address(), group, stored.topic()).stream()
+        List<TopicLag> topics = admin.backlog().onBroker(broker.address(), group, stored.topic());
+Optional<QueueLag> queue = topics.stream()
                         .flatMap(topic -> topic.queues().stream())
                         .filter(it -> it.queueId() == stored.queueId())
                         .findFirst();
@@ -125,6 +126,9 @@ final class GroupStates {
         long ahead = stored.queueOffset() - queue.get().progress().consumerOffset();
         if (ahead < 0) {
             return State.CONSUMED;
+        }
+        if (topics.stream().anyMatch(TopicLag::isPopping)) { // acknowledged in any order
+            return stored.queueOffset() < queue.get().progress().pullOffset() ? State.POPPED : State.WAITING;
         }
         return ahead < queue.get().lag().inFlight() ? State.IN_FLIGHT : State.WAITING;
     }

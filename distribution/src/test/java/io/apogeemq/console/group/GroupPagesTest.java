@@ -3,10 +3,14 @@ package io.apogeemq.console.group;
 import static io.apogeemq.console.Traffic.column;
 import static io.apogeemq.console.Traffic.rows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.consumer.ConsumeResult;
+import io.apogeemq.client.consumer.LeasedMessage;
 import io.apogeemq.client.consumer.PushConsumer;
+import io.apogeemq.client.consumer.SimpleConsumer;
+import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.console.ConsoleCluster;
 import io.apogeemq.console.Http;
@@ -18,6 +22,8 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupList;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -44,6 +50,27 @@ class GroupPagesTest {
     static void stop() {
         traffic.close();
         cluster.close();
+    }
+
+    @Test
+    void showsThatAGroupPopsAndItsLeases() throws InterruptedException {
+        cluster.createTopic("popped", 1);
+        List<String> ids = IntStream.range(0, 4).mapToObj(i -> traffic.send("popped", "key").offsetMessageId()).toList();
+        try (SimpleConsumer consumer = SimpleConsumer.builder().nameServers(cluster.nameServers()).group("poppers").subscribe("popped")
+                .consumeFrom(ConsumeFrom.CONSUME_FROM_FIRST_OFFSET).invisibleTime(Duration.ofHours(1)).build()) {
+            List<LeasedMessage> leased = new ArrayList<>();
+            while (leased.size() < ids.size()) {
+                List<LeasedMessage> more = consumer.receive(ids.size(), Deadline.LONG);
+                assertFalse(more.isEmpty(), "only " + leased.size() + " were popped");
+                leased.addAll(more);
+            }
+            consumer.ack(leased.get(0));
+
+            String path = "/api/v1/groups/poppers";
+            Deadline.await(() -> http.get(path).body().contains("\"leases\":3"), () -> http.get(path).body());
+            assertTrue(http.text("/groups/poppers").contains(">POP<"));
+            assertEquals(List.of("popped"), column(http.json("/api/v1/messages/" + leased.get(3).message().offsetMsgId() + "?group=poppers"), "groups", "state"));
+        }
     }
 
     @Test
