@@ -21,7 +21,9 @@
     <div id="groups" data-live="5">
       @template.ui.problems(ui = ui, problems = view.problems())
       <section class="card">
-        @if(page.total() == 0)
+        @if(page.total() == 0 && !view.problems().isEmpty())
+          @template.ui.unlisted(ui = ui)
+        @elseif(page.total() == 0)
           @template.ui.empty(title = ui.t(input.q().isBlank() ? "dlq.none" : "group.noMatch"), content = @`<p>${ui.t("dlq.about")}</p>`)
         @else
           <div class="table-wrap"><table aria-label="${ui.t("nav.dlq")}">

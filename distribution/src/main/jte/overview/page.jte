@@ -1,76 +1,14 @@
-@import io.apogeemq.console.frame.Link
 @import io.apogeemq.console.frame.Ui
 @import io.apogeemq.console.overview.OverviewPage
-@import java.util.List
 @param Ui ui
 @param OverviewPage.Query input
 @param OverviewPage.Overview view
-@template.layout(ui = ui, title = ui.t("nav.overview"), actions = @`
-  <nav class="ranges" aria-label="${ui.t("overview.range")}">
-    @for(int minutes : List.of(15, 60, 360))
-      @template.ui.tab(href = ui.here().with("minutes", minutes).url(), text = ui.t("overview.range." + minutes), current = minutes == input.minutes())
-    @endfor
-  </nav>
-`, content = @`
-  @template.overview.verdict(ui = ui, view = view)
-  <div id="figures" data-live="5" data-history="${view.history().json()}">
-    @template.ui.problems(ui = ui, problems = view.problems())
-    <div class="stats">
-      @template.ui.stat(label = ui.t("overview.in"), value = ui.rate(view.inTps()), href = "/topics?sort=-in", note = ui.t("overview.topics", view.topics()))
-      @template.ui.stat(label = ui.t("overview.out"), value = ui.rate(view.outTps()), href = "/groups", note = ui.t("overview.groups", view.groups()))
-      @template.ui.stat(label = ui.t("overview.lag"), value = ui.number(view.lag()), href = "/groups", note = ui.t("overview.lag.note"))
-      @template.ui.stat(label = ui.t("nav.dlq"), value = ui.number(view.deadLetters()), href = "/dlq", note = ui.t("overview.deadLetters.note"), tone = view.deadLetters() > 0 ? "warn" : "")
-      @template.ui.stat(label = ui.t("overview.brokers"), value = (view.brokers() - view.brokersDown().size()) + " / " + view.brokers(), href = "/brokers", tone = view.brokersDown().isEmpty() ? "" : "bad", note = view.diskRatio().isPresent() ? ui.t("overview.disk", ui.percent(view.diskRatio().getAsDouble())) : "")
-    </div>
-  </div>
-  <div class="grid-2">
-    @template.overview.chart(ui = ui, chart = view.history(), id = "traffic", title = ui.t("overview.traffic"), series = "inTps outTps", labels = List.of(ui.t("frame.in"), ui.t("frame.out")), cells = it -> List.of(ui.rate(it.inTps()), ui.rate(it.outTps())))
-    @template.overview.chart(ui = ui, chart = view.history(), id = "backlog", title = ui.t("overview.backlog"), series = "lag deadLetters", labels = List.of(ui.t("overview.lag"), ui.t("nav.dlq")), cells = it -> List.of(ui.number(it.lag()), ui.number(it.deadLetters())))
-  </div>
-  <div class="grid-2" id="tops" data-live="5">
-    <section class="card table-wrap">
-      <table aria-label="${ui.t("overview.busiest")}">
-        <thead>
-        <tr>
-          <th scope="col"><h2>${ui.t(view.busiestTopics().stream().allMatch(it -> it.inTps().isPresent()) ? "overview.busiest" : "nav.topics")}</h2></th>
-          <th scope="col" class="num">${ui.t("topic.messages")}</th>
-          <th scope="col" class="num">${ui.t("frame.in")}</th>
-        </tr>
-        </thead>
-        <tbody>
-        @for(var topic : view.busiestTopics())
-          <tr>
-            <th scope="row"><a href="${Link.topic(topic.name()).url()}">${topic.name()}</a></th>
-            <td class="num">${ui.number(topic.messages())}</td>
-            <td class="num">${topic.inTps().isPresent() ? ui.rate(topic.inTps().getAsDouble()) : Ui.UNKNOWN}</td>
-          </tr>
-        @else
-          <tr><td colspan="3" class="muted"><a href="/topics">${ui.t("topic.none")}</a></td></tr>
-        @endfor
-        </tbody>
-      </table>
-    </section>
-    <section class="card table-wrap">
-      <table aria-label="${ui.t("overview.behind")}">
-        <thead>
-        <tr>
-          <th scope="col"><h2>${ui.t("overview.behind")}</h2></th>
-          <th scope="col" class="num">${ui.t("overview.lag")}</th>
-          <th scope="col" class="num">${ui.t("topic.oldest")}</th>
-        </tr>
-        </thead>
-        <tbody>
-        @for(var group : view.groupsBehind())
-          <tr>
-            <th scope="row"><a href="${Link.group(group.group()).url()}">${group.group()}</a></th>
-            <td class="num">${ui.number(group.lag())}</td>
-            <td class="num">${ui.duration(group.oldestAgeMillis())}</td>
-          </tr>
-        @else
-          <tr><td colspan="3" class="muted">${ui.t("overview.noneBehind")}</td></tr>
-        @endfor
-        </tbody>
-      </table>
-    </section>
-  </div>
+@if(view.denied())
+@template.layout(ui = ui, title = ui.t("nav.overview"), content = @`
+  <section class="card">
+    @template.ui.empty(title = ui.t("overview.denied"), content = @`<p>${ui.t("frame.unlisted.hint")}</p>`)
+  </section>
 `)
+@else
+@template.overview.figures(ui = ui, input = input, view = view)
+@endif

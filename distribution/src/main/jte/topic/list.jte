@@ -21,7 +21,9 @@
   <div id="topics" data-live="5">
     @template.ui.problems(ui = ui, problems = view.problems())
     <section class="card">
-      @if(view.topics().total() == 0 && input.q().isEmpty() && input.kind() == Topic.Kind.APPLICATION)
+      @if(view.topics().total() == 0 && !view.problems().isEmpty())
+        @template.ui.unlisted(ui = ui)
+      @elseif(view.topics().total() == 0 && input.q().isEmpty() && input.kind() == Topic.Kind.APPLICATION)
         @template.ui.empty(title = ui.t("topic.none"), content = @`
           <p>${ui.t("topic.none.hint")}</p>
         `)

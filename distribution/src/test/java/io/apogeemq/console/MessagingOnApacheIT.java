@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.SendReceipt;
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.ApacheServers;
 import io.apogeemq.e2e.Deadline;
@@ -48,6 +49,39 @@ class MessagingOnApacheIT {
             resets(http, admin, broker, "true");
             resets(http, admin, broker, "false");
             assertEquals(groups, admin.cluster().contents(broker).groups().keySet());
+        }
+    }
+
+    @Test
+    void signsInAsOneOfItsUsers(@TempDir Path home) {
+        var root = new Credentials("root", "r00t-passw0rd");
+        String auth = "org.apache.rocketmq.auth.";
+        Map<String, String> settings =
+                Map.of(
+                        "authenticationEnabled", "true",
+                        "authorizationEnabled", "true",
+                        "authenticationMetadataProvider",
+                                auth
+                                        + "authentication.provider.LocalAuthenticationMetadataProvider",
+                        "authorizationMetadataProvider",
+                                auth + "authorization.provider.LocalAuthorizationMetadataProvider",
+                        "initAuthenticationUser",
+                                "{\"username\":\"root\",\"password\":\"r00t-passw0rd\"}",
+                        "innerClientAuthenticationCredentials",
+                                "{\"accessKey\":\"root\",\"secretKey\":\"r00t-passw0rd\"}");
+        try (var servers = new ApacheServers(home, settings);
+                var console = Console.start(ConsoleConfig.onLoopback(0), servers.nameServers())) {
+            var http = new Http(console.url());
+            Deadline.await(
+                    () -> http.get("/topics").statusCode() == 303, () -> "no sign-in is needed");
+
+            assertEquals(401, http.signIn(new Credentials("root", "wrong")).statusCode());
+            Http session = http.signedIn(root);
+
+            session.json("/api/v1/topics", "topic=orders");
+            assertTrue(session.text("/users").contains("/users/root"));
+            assertEquals(
+                    403, session.post("/api/v1/topics", "topic=afar", "Via", "proxy").statusCode());
         }
     }
 

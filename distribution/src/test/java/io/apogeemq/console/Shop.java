@@ -69,8 +69,8 @@ final class Shop implements AutoCloseable {
                     return ConsumeResult.SUCCESS;
                 });
         leaveWorkUnderWay();
-leaseNotifications();
-}
+        leaseNotifications();
+    }
 
     /** Sends in waves until told; returns the id of the last order. */
     String tradeUntil(BooleanSupplier isDone) {
@@ -102,8 +102,14 @@ leaseNotifications();
     }
 
     private void leaseNotifications() {
-        SimpleConsumer mailer = SimpleConsumer.builder().connections(connections("mailer-1")).group("mailer").subscribe("notifications")
-                .consumeFrom(ConsumeFrom.CONSUME_FROM_FIRST_OFFSET).invisibleTime(Duration.ofHours(1)).build();
+        SimpleConsumer mailer =
+                SimpleConsumer.builder()
+                        .connections(connections("mailer-1"))
+                        .group("mailer")
+                        .subscribe("notifications")
+                        .consumeFrom(ConsumeFrom.CONSUME_FROM_FIRST_OFFSET)
+                        .invisibleTime(Duration.ofHours(1))
+                        .build();
         closers.push(mailer::close);
         IntStream.range(0, 40).forEach(i -> checkout.send(order("notifications").build()));
         try {

@@ -171,14 +171,19 @@ class SignInTest {
 
     @Test
     void aUserWithRightsOnOneGroupSeesItsLagAndTakesNoBrokerForDown() {
-        Http team =
-                nobody.as(
-                        cluster.createUser(
-                                "team", Rule.allow(Resource.parse("Group:" + GROUP), Action.GET)));
+        Credentials user =
+                cluster.createUser(
+                        "team", Rule.allow(Resource.parse("Group:" + GROUP), Action.GET));
+        Http team = nobody.as(user);
 
         assertTrue(team.text("/api/v1/groups/" + GROUP).contains(TOPIC));
         assertEquals(403, team.get("/api/v1/groups/other").statusCode());
-        assertEquals(List.of(), Traffic.rows(team.json("/api/v1/overview"), "brokersDown"));
+        JsonObject overview = team.json("/api/v1/overview");
+        assertEquals(List.of(), Traffic.rows(overview, "brokersDown"));
+        assertTrue(overview.booleanOr("denied", false));
+        Http browser = nobody.signedIn(user);
+        assertFalse(browser.text("/topics").contains("No topic yet"));
+        assertTrue(browser.text("/search?q=" + GROUP).contains("/groups/" + GROUP));
     }
 
     @Test

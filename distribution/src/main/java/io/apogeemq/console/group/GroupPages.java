@@ -59,7 +59,8 @@ public final class GroupPages {
             @Doc("The part of the lag that members have pulled, or leased") long inFlight,
             OptionalLong oldestAgeMillis,
             boolean paused,
-@Doc("Members pop it: consumerOffset is the first unacknowledged message") boolean popping) {
+            @Doc("Members pop it: consumerOffset is the first unacknowledged message")
+                    boolean popping) {
 
         private static Queue of(TopicLag topic, QueueLag queue) {
             return new Queue(
@@ -71,7 +72,8 @@ public final class GroupPages {
                     queue.lag().behind(),
                     queue.lag().inFlight(),
                     queue.lag().oldestAgeMillis(),
-                    topic.isPaused(), topic.isPopping());
+                    topic.isPaused(),
+                    topic.isPopping());
         }
     }
 
@@ -81,7 +83,9 @@ public final class GroupPages {
             @Doc("Until no lag is left, at the recent pace; absent if unknown or never")
                     OptionalLong catchUpMillis,
             @Doc("Whether the lag does not shrink") boolean fallingBehind,
-@Doc("Messages that members have popped and not acknowledged; absent unless the group pops") OptionalLong leases,
+            @Doc(
+                            "Messages that members have popped and not acknowledged; absent unless the group pops")
+                    OptionalLong leases,
             Page<Queue> queues,
             List<String> problems) {}
 
@@ -163,7 +167,9 @@ public final class GroupPages {
         return new Progress(
                 GroupRow.of(current),
                 isFallingBehind ? OptionalLong.empty() : lag.catchUpMillis(),
-                isFallingBehind, leases(topics), query.paging().of(queues, COLUMNS, "queue"),
+                isFallingBehind,
+                leases(topics),
+                query.paging().of(queues, COLUMNS, "queue"),
                 all.isDenied()
                         ? Stream.concat(answers.problems().stream(), all.problems().stream())
                                 .distinct()
@@ -172,7 +178,10 @@ public final class GroupPages {
     }
 
     private static OptionalLong leases(List<TopicLag> topics) {
-        return topics.stream().filter(TopicLag::isPopping).mapToLong(it -> it.lag().inFlight()).reduce(Long::sum);
+        return topics.stream()
+                .filter(TopicLag::isPopping)
+                .mapToLong(it -> it.lag().inFlight())
+                .reduce(Long::sum);
     }
 
     private Diagnosis explain(Call call, Name name) {

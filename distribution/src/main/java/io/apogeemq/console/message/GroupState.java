@@ -14,8 +14,8 @@ public record GroupState(String group, State state, int failures, String copyId,
         WAITING,
         /** Pulled, and not committed. */
         IN_FLIGHT,
-/** Leased, or acknowledged while an earlier message is not. */
-POPPED,
+        /** Leased, or acknowledged while an earlier message is not. */
+        POPPED,
         /** The group's offset is past it, which a reset can also cause. */
         CONSUMED,
         /** The present subscription leaves it out. */

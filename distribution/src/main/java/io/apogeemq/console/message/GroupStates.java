@@ -116,7 +116,8 @@ final class GroupStates {
 
     private State byOffset(String group, MessageExt stored) {
         List<TopicLag> topics = admin.backlog().onBroker(broker.address(), group, stored.topic());
-Optional<QueueLag> queue = topics.stream()
+        Optional<QueueLag> queue =
+                topics.stream()
                         .flatMap(topic -> topic.queues().stream())
                         .filter(it -> it.queueId() == stored.queueId())
                         .findFirst();
@@ -128,7 +129,9 @@ Optional<QueueLag> queue = topics.stream()
             return State.CONSUMED;
         }
         if (topics.stream().anyMatch(TopicLag::isPopping)) { // acknowledged in any order
-            return stored.queueOffset() < queue.get().progress().pullOffset() ? State.POPPED : State.WAITING;
+            return stored.queueOffset() < queue.get().progress().pullOffset()
+                    ? State.POPPED
+                    : State.WAITING;
         }
         return ahead < queue.get().lag().inFlight() ? State.IN_FLIGHT : State.WAITING;
     }

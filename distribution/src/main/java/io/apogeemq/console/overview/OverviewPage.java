@@ -68,6 +68,7 @@ public final class OverviewPage {
             List<Behind> groupsBehind,
             Chart history,
             @Doc("Why brokers are missing from the sums") List<String> problems,
+            @Doc("The user may see none of the figures") boolean denied,
             @PageOnly Optional<Diagnosis> diagnosis) {}
 
     private final Cached<BrokerDirectory> brokers;
@@ -106,10 +107,11 @@ public final class OverviewPage {
     private Overview overview(Query query) {
         sampler.watched();
         // Starts all readings before it waits for any.
-        List.of(brokers, topics, groups, diagnosis).forEach(Cached::prepare);
+        List.of(brokers, topics, groups).forEach(Cached::prepare);
         BrokerDirectory allBrokers = brokers.get();
         TopicDirectory allTopics = topics.get();
         GroupDirectory allGroups = groups.get();
+        boolean isDenied = Sampler.isDenied(allBrokers, allGroups);
         List<Topic> ofApplications =
                 allTopics.topics().stream()
                         .filter(topic -> topic.kind() == Topic.Kind.APPLICATION)
@@ -131,7 +133,8 @@ public final class OverviewPage {
                         History.step(range).toMillis(),
                         history.points(range, System.currentTimeMillis())),
                 allGroups.problems().isEmpty() ? allTopics.problems() : allGroups.problems(),
-                diagnosis.soon());
+                isDenied,
+                isDenied ? Optional.empty() : diagnosis.soon());
     }
 
     private static List<Topic> busiest(List<Topic> all) {

@@ -43,6 +43,7 @@ final class Sampler {
     private volatile boolean isWatched;
     private Optional<GroupDirectory> lastGroups = Optional.empty();
     private long lastGroupsNanos;
+    private boolean wasDenied;
     private long lastTopicsNanos = System.nanoTime() - UNWATCHED_INTERVAL.toNanos();
     private List<String> lastUp = List.of();
 
@@ -72,6 +73,13 @@ final class Sampler {
         return group.isBroadcasting() ? 0 : group.lag().behind();
     }
 
+    /** Whether the brokers tell this user nothing about the whole cluster. */
+    static boolean isDenied(BrokerDirectory brokers, GroupDirectory groups) {
+        return groups.isDenied()
+                && groups.groups().isEmpty()
+                && brokers.brokers().stream().allMatch(it -> it.load().isEmpty());
+    }
+
     /** Somebody has looked at the charts. */
     void watched() {
         isWatched = true;
@@ -91,6 +99,9 @@ final class Sampler {
     }
 
     private void sample() {
+        if (wasDenied && !isWatched) { // each try would be a refusal in the audit log
+            return;
+        }
         if (System.nanoTime() - lastTopicsNanos >= UNWATCHED_INTERVAL.toNanos()) {
             topics.prepare(); // so that no visitor waits for a long list
             lastTopicsNanos = System.nanoTime();
@@ -116,6 +127,10 @@ final class Sampler {
             isWatched = false;
             lastGroups = Optional.of(groups.current());
             lastGroupsNanos = System.nanoTime();
+        }
+        wasDenied = isDenied(all, lastGroups.orElseThrow());
+        if (wasDenied) {
+            return;
         }
         history.add(
                 new Sample(

@@ -26,7 +26,11 @@ public final class SearchPage {
     public record Query(@Doc("A part of a name") String q) {}
 
     /** Up to 20 names of each kind, the shortest first. */
-    public record Found(List<String> topics, List<String> groups, List<String> brokers) {
+    public record Found(
+            List<String> topics,
+            List<String> groups,
+            List<String> brokers,
+            @Doc("Why names may be missing") List<String> problems) {
         public boolean isEmpty() {
             return topics.isEmpty() && groups.isEmpty() && brokers.isEmpty();
         }
@@ -61,7 +65,10 @@ public final class SearchPage {
         return new Found(
                 best(topics.get().topics().stream().map(Topic::name), typed),
                 best(groups.get().groups().stream().map(GroupSummary::group), typed),
-                best(brokers.get().brokers().stream().map(Broker::brokerName).distinct(), typed));
+                best(brokers.get().brokers().stream().map(Broker::brokerName).distinct(), typed),
+                Stream.concat(topics.get().problems().stream(), groups.get().problems().stream())
+                        .distinct()
+                        .toList());
     }
 
     private static List<String> best(Stream<String> names, String typed) {

@@ -4,6 +4,7 @@ import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.http.HttpError;
+import io.apogeemq.remoting.code.ResponseCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,8 +28,15 @@ public record Answers<T>(List<T> values, Map<String, MqException> failures, List
                                                 "broker '"
                                                         + it.getKey()
                                                         + "': "
-                                                        + it.getValue().getMessage()))
+                                                        + reason(it.getValue())))
                 .toList();
+    }
+
+    private static String reason(MqException failure) {
+        return failure instanceof BrokerRefusedException refused
+                        && refused.code() == ResponseCode.NO_PERMISSION
+                ? refused.remark()
+                : failure.getMessage();
     }
 
     /** The names of those that failed without a word. */

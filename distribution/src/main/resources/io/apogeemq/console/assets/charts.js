@@ -71,6 +71,16 @@ function line(label, stroke) {
   };
 }
 
+/**
+ * From the data, since uPlot would spread a single sample over years.
+ * @param {uPlot} plot
+ * @returns {uPlot.Range.MinMax}
+ */
+function timeRange(plot) {
+  const last = plot.data[0].at(-1) ?? Date.now() / 1000;
+  return [Math.min(plot.data[0][0] ?? last, last - LEAST_SECONDS), last];
+}
+
 /** @param {HTMLElement} box */
 function draw(box) {
   const axis = { stroke: colour("muted"), font: `11px ${getComputedStyle(box).fontFamily}`, ticks: { show: false } };
@@ -82,7 +92,7 @@ function draw(box) {
     cursor: { y: false, drag: { x: false, y: false }, sync: { key: "overview" } },
     legend: { markers: { width: 0, fill: (_, series) => strokes[series - 1] } },
     scales: {
-      x: { range: (_, first, last) => [Math.min(first, last - LEAST_SECONDS), last] },
+      x: { range: timeRange },
       y: { range: (_plot, _least, most) => [0, Math.max(4, most * 1.1)] },
     },
     series: [

@@ -55,9 +55,18 @@ class GroupPagesTest {
     @Test
     void showsThatAGroupPopsAndItsLeases() throws InterruptedException {
         cluster.createTopic("popped", 1);
-        List<String> ids = IntStream.range(0, 4).mapToObj(i -> traffic.send("popped", "key").offsetMessageId()).toList();
-        try (SimpleConsumer consumer = SimpleConsumer.builder().nameServers(cluster.nameServers()).group("poppers").subscribe("popped")
-                .consumeFrom(ConsumeFrom.CONSUME_FROM_FIRST_OFFSET).invisibleTime(Duration.ofHours(1)).build()) {
+        List<String> ids =
+                IntStream.range(0, 4)
+                        .mapToObj(i -> traffic.send("popped", "key").offsetMessageId())
+                        .toList();
+        try (SimpleConsumer consumer =
+                SimpleConsumer.builder()
+                        .nameServers(cluster.nameServers())
+                        .group("poppers")
+                        .subscribe("popped")
+                        .consumeFrom(ConsumeFrom.CONSUME_FROM_FIRST_OFFSET)
+                        .invisibleTime(Duration.ofHours(1))
+                        .build()) {
             List<LeasedMessage> leased = new ArrayList<>();
             while (leased.size() < ids.size()) {
                 List<LeasedMessage> more = consumer.receive(ids.size(), Deadline.LONG);
@@ -67,9 +76,19 @@ class GroupPagesTest {
             consumer.ack(leased.get(0));
 
             String path = "/api/v1/groups/poppers";
-            Deadline.await(() -> http.get(path).body().contains("\"leases\":3"), () -> http.get(path).body());
+            Deadline.await(
+                    () -> http.get(path).body().contains("\"leases\":3"),
+                    () -> http.get(path).body());
             assertTrue(http.text("/groups/poppers").contains(">POP<"));
-            assertEquals(List.of("popped"), column(http.json("/api/v1/messages/" + leased.get(3).message().offsetMsgId() + "?group=poppers"), "groups", "state"));
+            assertEquals(
+                    List.of("popped"),
+                    column(
+                            http.json(
+                                    "/api/v1/messages/"
+                                            + leased.get(3).message().offsetMsgId()
+                                            + "?group=poppers"),
+                            "groups",
+                            "state"));
         }
     }
 
