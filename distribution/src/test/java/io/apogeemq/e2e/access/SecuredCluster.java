@@ -3,6 +3,8 @@ package io.apogeemq.e2e.access;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.replication.FillingDisk;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
@@ -19,10 +21,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Servers in this process, each with settings and TLS of its own. A server that is started again under
- * its name has the same port and files. Confined to the test's thread.
+ * its name has the same port and files. Used by one thread at a time.
  */
 final class SecuredCluster implements AutoCloseable {
     private static final String NAME_SERVER = "namesrv";
@@ -128,8 +131,26 @@ final class SecuredCluster implements AutoCloseable {
                 });
     }
 
-    void stop(String name) {
-        Optional.ofNullable(stops.remove(name)).ifPresent(Runnable::run);
+    /** False if no such server runs. */
+    boolean stop(String name) {
+        Optional<Runnable> stop = Optional.ofNullable(stops.remove(name));
+        stop.ifPresent(Runnable::run);
+        return stop.isPresent();
+    }
+
+    /** Servers that start or change their role may fail a request. */
+    static void await(String what, BooleanSupplier condition) {
+        String[] lastFailure = {""};
+        Deadline.await(
+                () -> {
+                    try {
+                        return condition.getAsBoolean();
+                    } catch (MqException e) {
+                        lastFailure[0] = e.getMessage();
+                        return false;
+                    }
+                },
+                () -> "not true that " + what + " " + lastFailure[0]);
     }
 
     @Override

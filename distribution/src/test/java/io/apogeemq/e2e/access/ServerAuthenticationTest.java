@@ -1,5 +1,6 @@
 package io.apogeemq.e2e.access;
 
+import static io.apogeemq.e2e.access.SecuredCluster.await;
 import static io.apogeemq.e2e.access.Settings.ADMIN;
 import static io.apogeemq.e2e.access.Settings.INNER;
 import static io.apogeemq.e2e.access.Settings.PATIENT;
@@ -107,15 +108,15 @@ class ServerAuthenticationTest {
     /** A synchronous master acknowledges only what its slave has. */
     private void assertReplicates() {
         String master = cluster.address("master");
-        Deadline.await(
-                () -> admin.cluster().haStatus(master).inSyncReplicas() == 1,
-                () -> admin.cluster().haStatus(master).toString());
-        Deadline.await(
-                () -> admin.cluster().brokers().size() == 2, () -> "not both are registered");
+        await("the slave is in sync", () -> admin.cluster().haStatus(master).inSyncReplicas() == 1);
+        await("both are registered", () -> admin.cluster().brokers().size() == 2);
         createTopic(master);
         try (Producer producer = producer()) {
-            assertEquals(
-                    SendStatus.SEND_OK, producer.send(OurClients.message("Orders", 0)).status());
+            await(
+                    "a send is acknowledged",
+                    () ->
+                            producer.send(OurClients.message("Orders", 0)).status()
+                                    == SendStatus.SEND_OK);
         }
     }
 
@@ -153,8 +154,15 @@ class ServerAuthenticationTest {
     }
 
     private void createTopic(String broker) {
-        admin.topics().update(broker, TopicConfig.of("Orders", 1, 1, QueuePermission.READ_WRITE));
-        Deadline.await(() -> admin.topics().findRoute("Orders").isPresent(), () -> "no route");
+        await(
+                "the topic has a route",
+                () -> {
+                    admin.topics()
+                            .update(
+                                    broker,
+                                    TopicConfig.of("Orders", 1, 1, QueuePermission.READ_WRITE));
+                    return admin.topics().findRoute("Orders").isPresent();
+                });
     }
 
     private Producer producer() {

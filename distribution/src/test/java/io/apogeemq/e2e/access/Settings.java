@@ -65,6 +65,9 @@ record Settings(Map<String, String> values) {
     /** Options for the JVM of Apache's client, with which it verifies servers. */
     static List<String> tlsOfApache(TestAuthority authority) {
         return List.of(
+                // It runs on our Netty here, which unlike its own wants a host name that it never
+                // gives.
+                "-Dio.netty.handler.ssl.defaultEndpointVerificationAlgorithm=NONE",
                 "-Dtls.enable=true",
                 "-Dtls.test.mode.enable=false",
                 "-Dtls.client.authServer=true",

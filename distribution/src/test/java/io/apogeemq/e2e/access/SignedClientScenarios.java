@@ -113,7 +113,8 @@ abstract class SignedClientScenarios {
                                 Producer.builder()
                                         .nameServers(nameServers())
                                         .group(group)
-                                        .credentials(user))
+                                        .credentials(user)
+                                        .sendTimeout(Deadline.LONG))
                         .checker(half -> TransactionState.COMMIT)
                         .build()) {
             transactions.send(message(topic, 4), begun -> TransactionState.COMMIT);

@@ -3,7 +3,10 @@ package io.apogeemq.witness;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.apache.rocketmq.client.consumer.DefaultMQPullConsumer;
 import org.apache.rocketmq.client.exception.MQBrokerException;
@@ -61,6 +64,7 @@ final class AccessScenarios {
     /** Runs the command line of mqadmin that is said, as the user, and tells what it prints. */
     static String tool(Bench bench) throws Exception {
         String[] words = (bench.nextLine() + " -n " + bench.nameServers()).split(" ", -1);
+        writeToolsFile(bench.user());
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream both = new PrintStream(printed, true, UTF_8);
         PrintStream out = System.out;
@@ -68,12 +72,24 @@ final class AccessScenarios {
         System.setOut(both);
         System.setErr(both);
         try {
-            MQAdminStartup.main0(words, bench.user().hook());
+            MQAdminStartup.main(words);
         } finally {
             System.setOut(out);
             System.setErr(err);
         }
         return oneLine(printed.toString(UTF_8).replaceAll("(?m)^\\s+(at|\\.\\.\\.) .*", ""));
+    }
+
+    private static void writeToolsFile(User user) throws IOException {
+        Path conf = Files.createDirectories(Path.of(System.getenv("ROCKETMQ_HOME"), "conf"));
+        // Without this file the tool of 4.9 runs no command.
+        Files.writeString(conf.resolve("logback_tools.xml"), "<configuration/>");
+        Path file = conf.resolve("tools.yml");
+        if (user.equals(User.NOBODY)) {
+            Files.deleteIfExists(file);
+        } else {
+            Files.writeString(file, "accessKey: " + user.name() + "\nsecretKey: " + user.secret());
+        }
     }
 
     private static String oneLine(String text) {

@@ -1,0 +1,95 @@
+package io.apogeemq.e2e.access;
+
+import static io.apogeemq.e2e.access.Settings.ADMIN;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.producer.Producer;
+import io.apogeemq.client.producer.SendStatus;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.e2e.ApacheBroker;
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.OurClients;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Apache's broker and ours follow each other while both have access control. */
+@EnabledIfSystemProperty(named = "access.matrix", matches = "true")
+class MixedReplicationIT {
+    private static final Settings GROUP =
+            Settings.NONE
+                    .with("brokerName", "group")
+                    .with("mappedFileSizeCommitLog", Integer.toString(4 << 20));
+    private static final Settings MASTER = GROUP.with("brokerRole", "SYNC_MASTER");
+    private static final Settings SLAVE = GROUP.with("brokerRole", "SLAVE").with("brokerId", "1");
+    private static final Settings OURS = Settings.USERS.and(Settings.PATIENT);
+
+    @TempDir Path directory;
+    private SecuredCluster cluster;
+
+    @BeforeEach
+    void start() {
+        cluster = new SecuredCluster(directory);
+        cluster.startNameServer(Settings.NONE);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void ourSlaveFollowsApachesMasterAsItsInnerUser() {
+        try (ApacheBroker master = apache(MASTER)) {
+            cluster.startBroker("ours", OURS.and(SLAVE));
+
+            assertReplicates(master.address());
+            cluster.startBroker("ours", OURS.and(SLAVE)); // now it has records to compare
+            assertReplicates(master.address());
+        }
+    }
+
+    @Test
+    void apachesSlaveFollowsFromATrustedAddress() {
+        cluster.startBroker("ours", OURS.and(MASTER).with("trustedServerAddresses", "127.0.0.1"));
+
+        try (ApacheBroker slave = apache(SLAVE);
+                AdminClient admin = AdminClient.connect(cluster.nameServers(), ADMIN)) {
+            assertReplicates(cluster.address("ours"));
+            assertEquals(
+                    slave.address(),
+                    admin.cluster().brokerAt(slave.address()).orElseThrow().address());
+        }
+    }
+
+    private ApacheBroker apache(Settings role) {
+        return new ApacheBroker(
+                        directory.resolve("apache"),
+                        cluster.nameServers(),
+                        Settings.APACHE_USERS.and(role).values())
+                .start();
+    }
+
+    /** A synchronous master acknowledges only what its slave has. */
+    private void assertReplicates(String master) {
+        try (AdminClient admin = AdminClient.connect(cluster.nameServers(), ADMIN);
+                OurClients clients = new OurClients(cluster.nameServers())) {
+            admin.topics()
+                    .update(master, TopicConfig.of("Orders", 1, 1, QueuePermission.READ_WRITE));
+            Deadline.await(() -> admin.topics().findRoute("Orders").isPresent(), () -> "no route");
+            Producer producer = clients.producer(it -> it.credentials(ADMIN));
+            Deadline.await(
+                    Duration.ofMillis(200),
+                    () ->
+                            producer.send(OurClients.message("Orders", 0)).status()
+                                    == SendStatus.SEND_OK,
+                    () -> "no slave follows " + master);
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.apogeemq.e2e.access;
+
+import static io.apogeemq.e2e.access.SecuredCluster.await;
+import static io.apogeemq.e2e.access.Settings.ADMIN;
+import static io.apogeemq.e2e.access.Settings.APP;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.client.error.SendFailedException;
+import io.apogeemq.client.producer.Producer;
+import io.apogeemq.client.producer.SendStatus;
+import io.apogeemq.common.access.Action;
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.access.Resource;
+import io.apogeemq.common.access.Rule;
+import io.apogeemq.common.access.Secret;
+import io.apogeemq.common.access.UserType;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.e2e.OurClients;
+import io.apogeemq.e2e.Received;
+import io.apogeemq.remoting.tls.ClientTls;
+import io.apogeemq.remoting.tls.TestAuthority;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Access control, enforced mutual TLS, three controllers and two brokers, of which one each stops. */
+class SecuredFailoverTest {
+    private static final List<String> CONTROLLERS = List.of("n0", "n1", "n2");
+    private static final Credentials REVOKED = new Credentials("revoked", "secret-of-the-revoked");
+
+    @TempDir Path directory;
+    private final Set<String> acknowledged = new TreeSet<>();
+
+    @Test
+    void nothingIsLostAndARevokedUserStaysRevoked() {
+        TestAuthority authority = new TestAuthority(directory, "authority");
+        Settings secured =
+                Settings.USERS
+                        .enforcingTls(authority, authority.issue("server", "127.0.0.1"))
+                        .with("tls.server.need.client.auth", "require");
+        ClientTls tls =
+                ClientTls.trusting(authority.certificate()).withKeys(authority.issue("client"));
+        try (SecuredCluster cluster = new SecuredCluster(directory);
+                AdminClient admin =
+                        AdminClient.connect(
+                                cluster.nameServers(), it -> it.credentials(ADMIN).tls(tls));
+                OurClients clients = new OurClients(cluster.nameServers())) {
+            cluster.startNameServer(secured);
+            CONTROLLERS.forEach(name -> cluster.startController(name, CONTROLLERS, secured));
+            Settings elected =
+                    secured.and(Settings.PATIENT)
+                            .with("enableControllerMode", "true")
+                            .with(
+                                    "controllerAddr",
+                                    CONTROLLERS.stream()
+                                            .map(cluster::address)
+                                            .collect(Collectors.joining(";")));
+            cluster.startBroker("a", elected);
+            awaitMaster(admin, cluster.address("a"));
+            cluster.startBroker("b", elected);
+            await("b can take over", () -> inSync(admin, cluster.address("n0")) == 2);
+            prepare(admin, cluster.address("a"));
+            Producer producer = clients.producer(it -> it.credentials(APP).tls(tls));
+            send(producer, 20);
+            admin.users().delete(cluster.address("a"), REVOKED.accessKey());
+
+            await(
+                    "the leading controller is stopped",
+                    () ->
+                            cluster.stop(
+                                    admin.controllers()
+                                            .metadata(cluster.address("n0"))
+                                            .controllerLeaderId()));
+            cluster.stop("a");
+            awaitMaster(admin, cluster.address("b"));
+            send(producer, 20);
+
+            Producer revoked = clients.producer(it -> it.credentials(REVOKED).tls(tls));
+            var refused =
+                    assertThrows(
+                            SendFailedException.class,
+                            () -> revoked.send(OurClients.message("Orders", -1)));
+            assertTrue(refused.getMessage().contains("not authenticated"), refused::getMessage);
+            Received received = new Received();
+            clients.pushConsumer(
+                    "C",
+                    it ->
+                            it.credentials(APP)
+                                    .tls(tls)
+                                    .subscribe("Orders")
+                                    .listener(received::take));
+            received.awaitAll(acknowledged);
+            assertEquals(acknowledged, received.timesByKey().keySet());
+            cluster.startBroker("a", elected);
+            await(
+                    "a follows b",
+                    () -> admin.cluster().haStatus(cluster.address("b")).inSyncReplicas() == 1);
+        }
+    }
+
+    private static int inSync(AdminClient admin, String controller) {
+        var group =
+                admin.controllers()
+                        .groups(controller, List.of("group"))
+                        .replicasInfoTable()
+                        .get("group");
+        return group == null ? 0 : group.inSyncReplicas().size();
+    }
+
+    private static void awaitMaster(AdminClient admin, String address) {
+        await(
+                address + " leads",
+                () ->
+                        admin.cluster().masters().stream()
+                                .map(BrokerNode::address)
+                                .toList()
+                                .equals(List.of(address)));
+    }
+
+    private static void prepare(AdminClient admin, String master) {
+        admin.topics().update(master, TopicConfig.of("Orders", 2, 2, QueuePermission.READ_WRITE));
+        List<Rule> rules =
+                List.of(
+                        Rule.allow(Resource.parse("Topic:Orders"), Action.PUB, Action.SUB),
+                        Rule.allow(Resource.parse("Group:C"), Action.SUB));
+        for (Credentials user : List.of(APP, REVOKED)) {
+            admin.users()
+                    .create(master, user.accessKey(), Secret.of(user.secretKey()), UserType.NORMAL);
+            admin.users().putRules(master, user.accessKey(), rules);
+        }
+    }
+
+    /** Repeats each send until it is acknowledged, as an application does during a failover. */
+    private void send(Producer producer, int count) {
+        for (int i = 0; i < count; i++) {
+            int number = acknowledged.size();
+            await(
+                    "message " + number + " is acknowledged",
+                    () ->
+                            producer.send(OurClients.message("Orders", number)).status()
+                                    == SendStatus.SEND_OK);
+            acknowledged.add("k" + number);
+        }
+    }
+}
