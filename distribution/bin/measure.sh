@@ -62,6 +62,12 @@ start_broker() { # store directory, broker settings...
 }
 
 start_apache() { # broker settings...; needs $peer, the file with its class path; takes $apache_options
+    prepare_apache "$@"
+    run_apache_broker org.apache.rocketmq.broker.BrokerStartup -c "$work/broker.conf"
+    await_line "$work/broker.out"
+}
+
+prepare_apache() { # broker settings...; writes them to broker.conf, and starts the NameServer
     rm -f "$work/ns.out" "$work/broker.out"
     mkdir -p "$work/home/conf"
     printf 'listenPort=%s\n' $ns_port >"$work/ns.conf"
@@ -74,13 +80,14 @@ start_apache() { # broker settings...; needs $peer, the file with its class path
         org.apache.rocketmq.namesrv.NamesrvStartup -c "$work/ns.conf" >"$work/ns.out" 2>&1 &
     running="$running $!"
     await_line "$work/ns.out"
+}
+
+run_apache_broker() { # options of the JVM..., main class, arguments...
     # shellcheck disable=SC2086
     ROCKETMQ_HOME=$work/home $java $common -Xms1g -Xmx1g -XX:MaxDirectMemorySize=1g -XX:+UseG1GC \
-        -cp "$(cat "${peer:?}")" org.apache.rocketmq.broker.BrokerStartup -c "$work/broker.conf" \
-        >"$work/broker.out" 2>&1 &
+        -cp "$(cat "${peer:?}")" "$@" >"$work/broker.out" 2>&1 &
     broker=$!
     running="$broker $running"
-    await_line "$work/broker.out"
 }
 
 await() { # command: repeats it until it succeeds, for a minute at most

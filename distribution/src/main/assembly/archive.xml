@@ -20,6 +20,7 @@
                 <exclude>compare-with-kafka</exclude>
                 <exclude>compare-peaks</exclude>
                 <exclude>compare-secured</exclude>
+                <exclude>compare-pop-and-grpc</exclude>
                 <exclude>measure.sh</exclude>
                 <exclude>measure-*</exclude>
             </excludes>
