@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 class GuideTest {
     private static final Path EXAMPLES = Path.of("src/test/java/io/apogeemq/client/examples");
     private static final Path KIT = Path.of("../distribution/testkit/src");
+    private static final Path PEERS = Path.of("../distribution/src/test/peers");
     private static final Path GUIDE = Path.of("../docs/guide");
     private static final Pattern PROGRAM = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
@@ -23,7 +24,8 @@ class GuideTest {
     void showsTheExamples() throws IOException {
         String examples =
                 String.join("\n", texts(EXAMPLES, ".java"))
-                        + String.join("\n", texts(KIT, ".java"));
+                        + String.join("\n", texts(KIT, ".java"))
+ + String.join("\n", texts(PEERS.resolve("sdk-witness"), ".java"));
 
         int shown = 0;
         for (String page : texts(GUIDE, ".md")) {
@@ -38,6 +40,13 @@ class GuideTest {
             }
         }
         assertTrue(shown >= 7, shown + " programs");
+    }
+
+    @Test
+    void showsTheExampleForNode() throws IOException {
+        String example = Files.readString(PEERS.resolve("sdk-node/example.js"));
+
+        assertTrue(Files.readString(GUIDE.resolve("sdks.md")).contains("```js\n" + example + "```"));
     }
 
     /** For a block of imports alone. */
