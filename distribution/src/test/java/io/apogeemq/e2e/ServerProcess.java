@@ -21,6 +21,7 @@ public final class ServerProcess implements AutoCloseable {
     private final int port;
     private final Path configFile;
     private final String javaOptions;
+    private final boolean hasGateway;
     private Install install;
     private OsProcess process;
     private int starts;
@@ -39,6 +40,7 @@ public final class ServerProcess implements AutoCloseable {
         this.folder = folder;
         this.port = port;
         this.javaOptions = javaOptions;
+        this.hasGateway = settings.containsKey("grpcServerPort");
         this.configFile = folder.resolve(script + ".conf");
         Map<String, String> all = new TreeMap<>(settings);
         all.putIfAbsent("metricsPromExporterPort", "0"); // the default port belongs to no test
@@ -173,6 +175,9 @@ public final class ServerProcess implements AutoCloseable {
                                 "-c",
                                 configFile.toString()));
         process.awaitLine(line -> line.contains(" boot success. "), "that it has started");
+        if (hasGateway) {
+            process.awaitLine(line -> line.startsWith("gRPC endpoint"), "that it serves gRPC");
+        }
         return this;
     }
 

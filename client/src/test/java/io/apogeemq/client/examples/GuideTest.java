@@ -25,7 +25,7 @@ class GuideTest {
         String examples =
                 String.join("\n", texts(EXAMPLES, ".java"))
                         + String.join("\n", texts(KIT, ".java"))
- + String.join("\n", texts(PEERS.resolve("sdk-witness"), ".java"));
+                        + String.join("\n", texts(PEERS.resolve("sdk-witness"), ".java"));
 
         int shown = 0;
         for (String page : texts(GUIDE, ".md")) {
@@ -46,7 +46,8 @@ class GuideTest {
     void showsTheExampleForNode() throws IOException {
         String example = Files.readString(PEERS.resolve("sdk-node/example.js"));
 
-        assertTrue(Files.readString(GUIDE.resolve("sdks.md")).contains("```js\n" + example + "```"));
+        assertTrue(
+                Files.readString(GUIDE.resolve("sdks.md")).contains("```js\n" + example + "```"));
     }
 
     /** For a block of imports alone. */

@@ -308,6 +308,7 @@ class PoppingPushConsumerTest {
         puller.close();
         Set<String> expected = new HashSet<>(cluster.send(topic, 10, 20));
         expected.add("k3");
+        mqadmin("setConsumeMode -c Cluster -g switched -m PULL -t switched"); // not for our members
 
         start(cluster.push(topic).pop(LONG).listener(received::take));
 

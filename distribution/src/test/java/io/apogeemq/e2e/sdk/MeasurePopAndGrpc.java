@@ -52,7 +52,8 @@ public final class MeasurePopAndGrpc {
     private int leftInGroup; // of the backlog, for the newest group
     private SimpleConsumer consumer; // of that group; null: none yet
 
-    private MeasurePopAndGrpc(String nameServers, AdminClient admin, String pid, Duration loadTime) {
+    private MeasurePopAndGrpc(
+            String nameServers, AdminClient admin, String pid, Duration loadTime) {
         this.nameServers = nameServers;
         this.admin = admin;
         Deadline.await(() -> !admin.cluster().masters().isEmpty(), () -> "no broker");
@@ -66,8 +67,10 @@ public final class MeasurePopAndGrpc {
         Duration loadTime = Duration.ofSeconds(Long.parseLong(arguments[3]));
         List<String> options = List.of("-Xms512m", "-Xmx512m", "-XX:+UseSerialGC");
         try (AdminClient admin = AdminClient.connect(arguments[0]);
-                SdkProcess sdk = new SdkProcess(SdkProcess.NEWEST, Path.of(arguments[4]), options)) {
-            new MeasurePopAndGrpc(arguments[0], admin, arguments[2], loadTime).run(sdk, "endpoints=" + arguments[1]);
+                SdkProcess sdk =
+                        new SdkProcess(SdkProcess.NEWEST, Path.of(arguments[4]), options)) {
+            new MeasurePopAndGrpc(arguments[0], admin, arguments[2], loadTime)
+                    .run(sdk, "endpoints=" + arguments[1]);
         }
     }
 
@@ -76,11 +79,29 @@ public final class MeasurePopAndGrpc {
         createTopic("backlog");
         fillBacklog();
         String step = "messages=" + STEP;
-        measure("send", () -> count(sdk.begin("load-send", endpoints, step, "topic=sent", "bytes=" + BODY_BYTES)));
+        measure(
+                "send",
+                () ->
+                        count(
+                                sdk.begin(
+                                        "load-send",
+                                        endpoints,
+                                        step,
+                                        "topic=sent",
+                                        "bytes=" + BODY_BYTES)));
         measure("pop", this::popAndAck);
         consumer.close();
         leftInGroup = 0;
-        measure("receive", () -> count(sdk.begin("load-receive", endpoints, step, "topic=backlog", "group=" + groupForStep())));
+        measure(
+                "receive",
+                () ->
+                        count(
+                                sdk.begin(
+                                        "load-receive",
+                                        endpoints,
+                                        step,
+                                        "topic=backlog",
+                                        "group=" + groupForStep())));
     }
 
     private static long count(SdkProcess.Play step) {
@@ -88,13 +109,23 @@ public final class MeasurePopAndGrpc {
     }
 
     private void createTopic(String name) {
-        admin.topics().update(broker, TopicConfig.of(name, QUEUES, QUEUES, QueuePermission.READ_WRITE), "+message.type=NORMAL");
-        Deadline.await(() -> admin.topics().findRoute(name).isPresent(), () -> "no route of " + name);
+        admin.topics()
+                .update(
+                        broker,
+                        TopicConfig.of(name, QUEUES, QUEUES, QueuePermission.READ_WRITE),
+                        "+message.type=NORMAL");
+        Deadline.await(
+                () -> admin.topics().findRoute(name).isPresent(), () -> "no route of " + name);
     }
 
     private void fillBacklog() {
         Message message = Message.of("backlog", new byte[BODY_BYTES]);
-        try (Producer producer = Producer.builder().nameServers(nameServers).group("fill").sendTimeout(Deadline.LONG).build()) {
+        try (Producer producer =
+                Producer.builder()
+                        .nameServers(nameServers)
+                        .group("fill")
+                        .sendTimeout(Deadline.LONG)
+                        .build()) {
             for (int sent = 0; sent < BACKLOG; sent += BATCH) {
                 producer.send(Collections.nCopies(BATCH, message));
             }
@@ -107,8 +138,14 @@ public final class MeasurePopAndGrpc {
             groups++;
             leftInGroup = BACKLOG;
             admin.groups().update(broker, SubscriptionGroupConfig.named("group-" + groups));
-            try (PullConsumer start = PullConsumer.builder().nameServers(nameServers).group("group-" + groups).build()) {
-                start.commit(start.queuesOf("backlog").stream().collect(Collectors.toMap(queue -> queue, queue -> 0L)));
+            try (PullConsumer start =
+                    PullConsumer.builder()
+                            .nameServers(nameServers)
+                            .group("group-" + groups)
+                            .build()) {
+                start.commit(
+                        start.queuesOf("backlog").stream()
+                                .collect(Collectors.toMap(queue -> queue, queue -> 0L)));
             }
         }
         leftInGroup -= STEP;
@@ -122,17 +159,26 @@ public final class MeasurePopAndGrpc {
             if (consumer != null) {
                 consumer.close();
             }
-            consumer = SimpleConsumer.builder().nameServers(nameServers).group(group).subscribe("backlog").invisibleTime(INVISIBLE).build();
+            consumer =
+                    SimpleConsumer.builder()
+                            .nameServers(nameServers)
+                            .group(group)
+                            .subscribe("backlog")
+                            .invisibleTime(INVISIBLE)
+                            .build();
         }
         List<CompletableFuture<Void>> acks = new ArrayList<>();
         while (acks.size() < STEP) {
-            List<LeasedMessage> popped = consumer.receive(Math.min(BATCH, STEP - acks.size()), Deadline.LONG);
+            List<LeasedMessage> popped =
+                    consumer.receive(Math.min(BATCH, STEP - acks.size()), Deadline.LONG);
             if (popped.isEmpty()) {
                 throw new IllegalStateException("group '" + group + "' gets no more messages");
             }
             popped.forEach(message -> acks.add(consumer.ackAsync(message)));
         }
-        return acks.stream().filter(ack -> ack.handle((done, failure) -> failure == null).join()).count();
+        return acks.stream()
+                .filter(ack -> ack.handle((done, failure) -> failure == null).join())
+                .count();
     }
 
     private void measure(String name, Callable<Long> step) throws Exception {
@@ -164,7 +210,10 @@ public final class MeasurePopAndGrpc {
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(process.resolve("task"))) {
             for (Path thread : threads) {
                 try {
-                    sum += Files.readString(thread.resolve("comm")).contains("CompilerThre") ? ticks(thread) : 0;
+                    sum +=
+                            Files.readString(thread.resolve("comm")).contains("CompilerThre")
+                                    ? ticks(thread)
+                                    : 0;
                 } catch (NoSuchFileException e) {
                     // The thread has ended; those of the compiler never do.
                 }

@@ -101,7 +101,9 @@ final class SdkProcess implements AutoCloseable {
 
         private String await(String start) {
             String failure = "@fail " + id + " ";
-            String line = process.awaitLine(said -> said.startsWith(start) || said.startsWith(failure), start);
+            String line =
+                    process.awaitLine(
+                            said -> said.startsWith(start) || said.startsWith(failure), start);
             if (line.startsWith(failure)) {
                 throw new AssertionError(release + ": " + line);
             }

@@ -1,0 +1,111 @@
+// Plays the scenario that the argument names, with a topic and a group of that name, at the gateway in
+// ENDPOINTS. The exit code says whether it saw what an application expects.
+import assert from "node:assert/strict";
+import { setTimeout as pause } from "node:timers/promises";
+import { ConsumeResult, Producer, PushConsumer, SimpleConsumer } from "rocketmq-client-nodejs";
+
+const COMMIT = 1; // TransactionResolution, which the SDK does not export
+const INVISIBLE_MILLIS = 600_000;
+
+const topic = process.argv[2];
+const client = { endpoints: process.env.ENDPOINTS, namespace: "", requestTimeout: 30_000 };
+const member = { ...client, consumerGroup: topic, subscriptions: new Map([[topic, "*"]]) };
+
+/**
+ * A message whose key is also its body.
+ * @param {string} key
+ * @param {object} [more] further members
+ */
+function message(key, more) {
+  return { topic, keys: [key], body: Buffer.from(key), ...more };
+}
+
+/**
+ * Receives and acknowledges as many messages as there are keys, and expects these.
+ * @param {string[]} keys
+ * @returns {Promise<Map<string, string>>} the bodies by key
+ */
+async function receiveExactly(keys) {
+  const consumer = new SimpleConsumer({ ...member, awaitDuration: 1000 });
+  await consumer.startup();
+  const received = [];
+  while (received.length < keys.length) {
+    for (const view of await consumer.receive(32, INVISIBLE_MILLIS)) {
+      assert.ok(!view.corrupted, "the digest differs");
+      received.push([view.keys[0], view.body.toString()]);
+      await consumer.ack(view);
+    }
+  }
+  assert.deepEqual(received.map(([key]) => key).sort(), [...keys].sort());
+  return new Map(received);
+}
+
+/** @type {Record<string, (producer: Producer) => Promise<void>>} */
+const scenarios = {
+  async crossing(producer) {
+    const keys = ["k0", "k1", "k2", "k3"];
+    await Promise.all(keys.map((key) => producer.send(message(key))));
+
+    const bodies = await receiveExactly([...keys, "compressed"]);
+
+    assert.ok(bodies.get("compressed") === "large".repeat(50_000), "the large body differs");
+  },
+
+  // No listener fails: this SDK would make a dead letter at once, also with Apache's proxy.
+  async fifo(producer) {
+    const sent = { first: [], second: [] };
+    const consumed = { first: [], second: [] };
+    const messageListener = {
+      async consume(view) {
+        consumed[view.messageGroup].push(view.keys[0]);
+        return ConsumeResult.SUCCESS;
+      },
+    };
+    await new PushConsumer({ ...member, messageListener }).startup();
+
+    for (let i = 0; i < 20; i++) {
+      const messageGroup = i % 2 === 0 ? "first" : "second";
+      await producer.send(message(`k${i}`, { messageGroup }));
+      sent[messageGroup].push(`k${i}`);
+    }
+
+    while (consumed.first.length + consumed.second.length < 20) {
+      await pause(10);
+    }
+    assert.deepEqual(consumed, sent);
+  },
+
+  async delayed(producer) {
+    const deliveryTimestamp = new Date(Date.now() + 5000);
+    const receipt = await producer.send(message("recalled", { deliveryTimestamp }));
+    await producer.recallMessage(topic, receipt.recallHandle);
+    await producer.send(message("kept", { deliveryTimestamp }));
+
+    await receiveExactly(["kept"]);
+
+    assert.ok(new Date() >= deliveryTimestamp, "delivered before it was due");
+  },
+
+  async transactions(producer) {
+    const begin = async (key) => {
+      const transaction = producer.beginTransaction();
+      await producer.send(message(key), transaction);
+      return transaction;
+    };
+    await (await begin("dropped")).rollback();
+    await (await begin("committed")).commit();
+    await begin("committed-when-asked");
+
+    await receiveExactly(["committed", "committed-when-asked"]);
+  },
+};
+
+const checker = {
+  async check(view) {
+    return view.keys[0] === "committed-when-asked" ? COMMIT : 0;
+  },
+};
+const producer = new Producer({ ...client, topic, checker });
+await producer.startup();
+await scenarios[topic](producer);
+process.exit(0); // closing a push consumer waits for its long polls
