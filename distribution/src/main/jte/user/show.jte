@@ -33,7 +33,7 @@
             <tbody>
               @for(Account.Grant rule : user.rules())
                 <tr>
-                  <th scope="row" class="mono">${rule.resource()}</th>
+                  <th scope="row" class="mono name">${rule.resource()}</th>
                   <td>
                     @template.ui.badge(tone = rule.allows() ? "ok" : "bad", text = ui.t(rule.allows() ? "user.allow" : "user.deny"))
                     @if(rule.fallback())

@@ -84,7 +84,7 @@ public final class DeadLetterPages {
     private Listing list(Call call, Query query) {
         Selection selection = query.selection();
         DeadLetterFilter filter = selection.filter(call, Set.of());
-        GroupDirectory groups = directory.get();
+        GroupDirectory groups = GroupDirectory.having(directory, selection.group());
         if (admin.topics().findRoute(selection.topic()).isEmpty()) {
             groups.require(selection.group());
             var none = new RedrivePages.Redrives(List.of(), List.of());

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -43,6 +44,16 @@ public final class Cached<T> {
     /** The value; throws what reading it threw. */
     public T get() {
         return soon().orElseGet(this::current);
+    }
+
+    /** The value; if it lacks what is looked for, which may be new, one that is read from now on. */
+    public T having(Predicate<T> hasIt) {
+        T value = get();
+        if (hasIt.test(value)) {
+            return value;
+        }
+        amend(same -> same);
+        return current();
     }
 
     /** The value if there is one in a moment, for pages that can do without it at first. */

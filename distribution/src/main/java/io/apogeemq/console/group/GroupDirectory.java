@@ -5,6 +5,7 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.console.frame.Cached;
 import io.apogeemq.console.roster.Answers;
 import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
@@ -54,6 +55,11 @@ public record GroupDirectory(List<GroupSummary> groups, List<String> problems, b
                 List.copyOf(all.values()),
                 problems,
                 answers.failures().values().stream().anyMatch(Asked::isDenial));
+    }
+
+    /** The directory, read again unless it has this group. */
+    public static GroupDirectory having(Cached<GroupDirectory> directory, String group) {
+        return directory.having(all -> all.isDenied() || all.find(group).isPresent());
     }
 
     /** The group of this name. */

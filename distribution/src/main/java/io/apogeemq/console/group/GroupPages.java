@@ -139,7 +139,7 @@ public final class GroupPages {
 
     private Progress progress(Call call, Query query) {
         String group = query.group();
-        GroupDirectory all = directory.get();
+        GroupDirectory all = GroupDirectory.having(directory, group);
         GroupSummary listed = all.require(group);
         Answers<List<TopicLag>> answers =
                 roster.all()
@@ -177,6 +177,10 @@ public final class GroupPages {
                         : answers.problems());
     }
 
+    private void require(Name name) {
+        GroupDirectory.having(directory, name.group()).require(name.group());
+    }
+
     private static OptionalLong leases(List<TopicLag> topics) {
         return topics.stream()
                 .filter(TopicLag::isPopping)
@@ -185,13 +189,13 @@ public final class GroupPages {
     }
 
     private Diagnosis explain(Call call, Name name) {
-        directory.get().require(name.group());
+        require(name);
         return new ConsumerExplainer(admin, roster.fanout(), ConsumerExplainer.DEFAULT_PATIENCE)
                 .explain(name.group());
     }
 
     private Members members(Call call, Name name) {
-        directory.get().require(name.group());
+        require(name);
         Answers<Optional<ConsumerConnection>> answers =
                 roster.all()
                         .ask(broker -> admin.groups().members(broker.address(), name.group()))
@@ -227,7 +231,7 @@ public final class GroupPages {
     }
 
     private Settings settings(Call call, Name name) {
-        directory.get().require(name.group());
+        require(name);
         // From the whole table: RocketMQ's brokers create a group when they are asked for one.
         Answers<Optional<BrokerSettings>> answers =
                 roster.all()

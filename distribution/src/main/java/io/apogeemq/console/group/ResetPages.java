@@ -99,7 +99,8 @@ public final class ResetPages {
     }
 
     private Form form(Call call, Query query) {
-        List<String> topics = directory.get().require(query.group()).topics();
+        List<String> topics =
+                GroupDirectory.having(directory, query.group()).require(query.group()).topics();
         if (query.topic().isBlank()) {
             return new Form(topics, Optional.empty(), "");
         }

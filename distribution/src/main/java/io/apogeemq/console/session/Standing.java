@@ -93,7 +93,8 @@ record Standing(Map<String, Reply> replies) {
     private static Reply reply(AdminClient admin, BrokerNode broker, String user) {
         try {
             return reply(
-                    new Inspections(admin.connections(), Asked.TIMEOUT).identity(broker.address()),
+                    new Inspections(admin.connections(), AdminClient.DEFAULT_TIMEOUT)
+                            .identity(broker.address()),
                     user);
         } catch (BrokerRefusedException e) {
             if (Asked.isDenial(e)) {
@@ -111,9 +112,8 @@ record Standing(Map<String, Reply> replies) {
         if (told.mode() == AccessMode.OFF) {
             return Reply.OPEN;
         }
-        if (user
-                .isEmpty()) { // also at a white address, which is the console's and not its
-                              // visitors'
+        if (user.isEmpty()) { // also at a white address, which is the console's and not its
+            // visitors'
             return enforces ? Reply.REFUSED : Reply.TOLERATED;
         }
         if (!told.user().equals(user)) {

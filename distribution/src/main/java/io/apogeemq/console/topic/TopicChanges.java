@@ -1,10 +1,9 @@
 package io.apogeemq.console.topic;
 
 import io.apogeemq.admin.Targets;
-import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.topic.DeleteTopic;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
-import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
@@ -155,25 +154,9 @@ public final class TopicChanges {
         List<String> problems = roster.of(topic).missing();
         List<String> addresses = new ArrayList<>();
         for (String cluster : brokers.stream().map(BrokerData::cluster).distinct().toList()) {
-            addresses.addAll(deleteIn(cluster, topic));
+            addresses.addAll(DeleteTopic.delete(admin, topic, cluster, () -> {}).addresses());
         }
         directory.amend(all -> all.without(topic));
         return new Changed(topic, addresses, problems);
-    }
-
-    private List<String> deleteIn(String cluster, String topic) {
-        Targets targets = Targets.ofBrokers(admin.cluster().masters(cluster));
-        targets.each(address -> admin.topics().delete(address, topic));
-        targets.requireAll();
-        try {
-            admin.topics().deleteRoute(cluster, topic);
-        } catch (MqException e) {
-            // NameServers do not know the brokers' users. The route ends with the next
-            // registration.
-            if (!Asked.isDenial(e)) {
-                throw e;
-            }
-        }
-        return targets.addresses();
     }
 }

@@ -93,6 +93,17 @@ class GroupPagesTest {
     }
 
     @Test
+    void findsAGroupThatIsNewerThanTheList() {
+        http.json("/api/v1/groups");
+        String master = cluster.admin().cluster().masters().get(0).address();
+
+        cluster.admin().groups().update(master, SubscriptionGroupConfig.named("newborn"));
+
+        assertEquals(
+                1, Traffic.rows(http.json("/api/v1/groups/newborn/settings"), "brokers").size());
+    }
+
+    @Test
     void listsGroupsFilteredSortedAndPaged() {
         cluster.createTopic("listed", 2);
         traffic.consumeAll("list-far", "listed");
