@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Configures logging for the program named by the start script.
@@ -62,15 +63,23 @@ public final class LogFiles extends ContextAwareBase implements Configurator {
         // It warns several times a second while another controller is down; we do once a minute.
         context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
         root.addAppender(
-                isTool ? toolMessages(context) : serverLog(context, program, serverFormat()));
+                isTool
+                        ? toolMessages(context)
+                        : serverLog(context, folder(), program, serverFormat()));
         if (!isTool) {
+            Optional<Path> folder = folder();
             Logger audit = context.getLogger(AuditLog.LOGGER);
             audit.setLevel(Level.INFO);
             audit.setAdditive(false);
             audit.addAppender(
                     new OpenedOnFirstUse(
                             context,
-                            () -> serverLog(context, program + "-audit", text(AUDIT_PATTERN))));
+                            () ->
+                                    serverLog(
+                                            context,
+                                            folder,
+                                            program + "-audit",
+                                            text(AUDIT_PATTERN))));
         }
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
@@ -79,14 +88,25 @@ public final class LogFiles extends ContextAwareBase implements Configurator {
         return console(context, "System.err", text(TOOL_PATTERN));
     }
 
-    private static Appender<ILoggingEvent> serverLog(
-            LoggerContext context, String program, Encoder<ILoggingEvent> encoder) {
+    /** Where the log files go; empty for standard output. */
+    private static Optional<Path> folder() {
         if (setting("apogeemq.logTo", "APOGEE_LOG_TO").equals("stdout")) {
-            return console(context, "System.out", encoder);
+            return Optional.empty();
         }
         Path home = Path.of(System.getProperty("apogeemq.home", "."));
         Path logs = StateDirectory.of(home, System.getenv()).resolve("logs");
-        Path folder = Path.of(System.getProperty("apogeemq.logDir", logs.toString()));
+        return Optional.of(Path.of(System.getProperty("apogeemq.logDir", logs.toString())));
+    }
+
+    private static Appender<ILoggingEvent> serverLog(
+            LoggerContext context,
+            Optional<Path> into,
+            String program,
+            Encoder<ILoggingEvent> encoder) {
+        if (into.isEmpty()) {
+            return console(context, "System.out", encoder);
+        }
+        Path folder = into.get();
         if (!canWrite(folder, folder.resolve(program + ".log"))) {
             System.err.println(
                     "cannot write logs to '"

@@ -544,7 +544,8 @@ class ScriptsIT {
                     namesrv.err().get(0).startsWith("cannot write logs to '" + noFolder),
                     namesrv::toString);
             assertTrue(said(namesrv).contains("NamesrvServer - started"), namesrv::toString);
-            assertEquals(1, namesrv.out().size(), namesrv::toString);
+            namesrv.awaitLine(line -> line.startsWith("access control "), "of access");
+            assertEquals(2, namesrv.out().size(), namesrv::toString);
         } finally {
             Files.delete(noFolder);
         }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import io.apogeemq.remoting.access.AuditLog;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
 import java.io.IOException;
@@ -36,6 +37,19 @@ class LogFilesTest {
         assertEquals(4, quoting.size(), quoting::toString);
         quoting.forEach(it -> assertTrue(it.endsWith("订单\\r\\nERROR forged\\u001B[2J"), it));
         assertTrue(lines.get(2).startsWith("\tat io.apogeemq."), lines.get(2));
+    }
+
+    @Test
+    void theAuditLogIsAFileOfItsOwnFromItsFirstLineOn() throws IOException {
+        Path audit = directory.resolve("broker-audit.log");
+        LoggerContext context = brokerLog("text");
+        assertTrue(Files.notExists(audit));
+
+        context.getLogger(AuditLog.LOGGER).info("{\"user\":\"\u202E\"}");
+        context.stop();
+
+        assertEquals(List.of("{\"user\":\"\\u202E\"}"), Files.readAllLines(audit));
+        assertEquals(List.of(), Files.readAllLines(directory.resolve("broker.log")));
     }
 
     @Test
