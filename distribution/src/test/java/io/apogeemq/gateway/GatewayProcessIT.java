@@ -8,7 +8,9 @@ import apache.rocketmq.v2.Code;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OsProcess;
+import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +53,7 @@ class GatewayProcessIT {
                                 "--enable-proxy",
                                 "listenPort=0",
                                 "grpcServerPort=0");
-                Stubs client = clientOf(broker)) {
+                Stubs client = new Stubs(channelTo(broker).usePlaintext())) {
             Stubs.assertCode(Code.OK, client.heartbeat());
 
             broker.terminate();
@@ -60,10 +62,20 @@ class GatewayProcessIT {
     }
 
     @Test
-    void aStandaloneServesCallsAsSoonAsItSaysSo() {
-        try (OsProcess standalone =
-                        start("mqstandalone", "standalone", "--ports", "auto", "--noConsole");
-                Stubs client = clientOf(standalone)) {
+    void aStandaloneThatEnforcesTlsServesCallsAsSoonAsItSaysSo() throws IOException {
+        var trusting =
+                GrpcSslContexts.forClient()
+                        .trustManager(InsecureTrustManagerFactory.INSTANCE)
+                        .build();
+        String[] words = {
+            "--ports",
+            "auto",
+            "--noConsole",
+            "tls.server.mode=enforcing",
+            "tls.client.authServer=false"
+        };
+        try (OsProcess standalone = start("mqstandalone", "standalone", words);
+                Stubs client = new Stubs(channelTo(standalone).sslContext(trusting))) {
             client.send(Stubs.message("broker-a", "x")); // every broker has a topic of its name
 
             assertEquals(
@@ -72,14 +84,12 @@ class GatewayProcessIT {
         }
     }
 
-    private static Stubs clientOf(OsProcess server) {
+    private static NettyChannelBuilder channelTo(OsProcess server) {
         String line =
                 server.awaitLine(
                         it -> it.startsWith("gRPC endpoint: 127.0.0.1:"), "of the gateway");
-        return new Stubs(
-                NettyChannelBuilder.forAddress(
-                                "127.0.0.1", Integer.parseInt(line.replaceFirst(".*:", "")))
-                        .usePlaintext());
+        return NettyChannelBuilder.forAddress(
+                "127.0.0.1", Integer.parseInt(line.replaceFirst(".*:", "")));
     }
 
     private static OsProcess start(String script, String name, String... words) {

@@ -481,8 +481,10 @@ class GatewayTest {
                         .notifyClientTermination(
                                 NotifyClientTerminationRequest.getDefaultInstance())
                         .getStatus());
-        assertTrue(stream.awaitEnd().isOk());
         Deadline.await(() -> members("Watchers").isEmpty(), () -> "still a member");
+        assertFalse(stream.end.isDone(), "Node's SDK wants to end the stream itself");
+        stream.out.onCompleted();
+        assertTrue(stream.awaitEnd().isOk());
     }
 
     private static TelemetryCommand answerTo(TelemetryCommand asked) {

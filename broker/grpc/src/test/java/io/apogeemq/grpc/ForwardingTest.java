@@ -39,7 +39,9 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -62,8 +64,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ForwardingTest {
     private static final Duration LONG = Duration.ofSeconds(90);
 
-    /** Nothing listens there, nor could a test that asks for any free port. */
-    private static final String DEAD = "127.0.0.1:1";
+    // Ports that are ours, and on which nothing listens.
+    private final Socket dead = new Socket();
+    private final Socket mapped = new Socket();
 
     private final EventLoops loops = new EventLoops("test-io", 2, EventLoops.Transport.AUTO);
     private final Queue<Consumer<Reply>> script = new ConcurrentLinkedQueue<>();
@@ -75,7 +78,9 @@ class ForwardingTest {
     private ManagedChannel channel;
 
     @BeforeEach
-    void start() {
+    void start() throws IOException {
+        dead.bind(new InetSocketAddress("127.0.0.1", 0));
+        mapped.bind(new InetSocketAddress("127.0.0.1", 0));
         RequestProcessor settings =
                 (request, reply) ->
                         reply.send(
@@ -105,10 +110,10 @@ class ForwardingTest {
                 new Gateway(
                         new GatewayConfig(
                                 new InetSocketAddress("127.0.0.1", 0),
-                                1024,
-                                "127.0.0.1:2",
+                                100_000,
+                                addressOf(mapped),
                                 address(),
-                                () -> List.of(DEAD, address()),
+                                () -> List.of(addressOf(dead), address()),
                                 Credentials.NONE),
                         loops);
         gateway.start(); // the first call waits in the backlog
@@ -119,11 +124,13 @@ class ForwardingTest {
     }
 
     @AfterEach
-    void stop() {
+    void stop() throws IOException {
         channel.shutdownNow();
         gateway.close();
         server.close();
         loops.close();
+        dead.close();
+        mapped.close();
     }
 
     @Test
@@ -137,7 +144,7 @@ class ForwardingTest {
 
     @Test
     void aSendWaitsForTheNextMaster() {
-        master = DEAD;
+        master = addressOf(dead);
         CompletableFuture<Status> sent =
                 CompletableFuture.supplyAsync(this::send, task -> new Thread(task).start());
         await().atMost(LONG).until(() -> routeQuestions.get() >= 3);
@@ -150,7 +157,7 @@ class ForwardingTest {
 
     @Test
     void reachesItsOwnBrokerBehindAMappedPort() {
-        master = "127.0.0.1:2";
+        master = addressOf(mapped);
 
         assertEquals(Code.OK, send().getCode());
     }
@@ -175,6 +182,24 @@ class ForwardingTest {
 
         assertEquals(Code.OK, stub().ackMessage(request.build()).getStatus().getCode());
         assertEquals(2, senders.size());
+    }
+
+    @Test
+    void aCancelledSendKeepsItsMemoryWhileItsMasterHasIt() {
+        CompletableFuture<Reply> held = new CompletableFuture<>();
+        script.add(held::complete);
+        var sent =
+                MessagingServiceGrpc.newFutureStub(stub().getChannel())
+                        .withDeadlineAfter(LONG)
+                        .sendMessage(request(100_000));
+        await().atMost(LONG).until(held::isDone);
+
+        sent.cancel(true);
+        assertEquals(Code.OK, send().getCode()); // behind the cancellation
+
+        assertTrue(gateway.bytesInUse() > 100_000);
+        succeed(held.join());
+        await().atMost(LONG).until(() -> gateway.bytesInUse() < 100_000);
     }
 
     @ParameterizedTest
@@ -216,18 +241,25 @@ class ForwardingTest {
         reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, route.toJson()));
     }
 
+    private static String addressOf(Socket bound) {
+        return "127.0.0.1:" + bound.getLocalPort();
+    }
+
     private String address() {
         return "127.0.0.1:" + server.port();
     }
 
     private Status send() {
+        return stub().sendMessage(request(1)).getStatus();
+    }
+
+    private static SendMessageRequest request(int bodyBytes) {
         Message.Builder message =
                 Message.newBuilder()
                         .setTopic(named("T"))
-                        .setBody(ByteString.copyFromUtf8("x"))
+                        .setBody(ByteString.copyFrom(new byte[bodyBytes]))
                         .setSystemProperties(SystemProperties.newBuilder().setMessageId("id"));
-        return stub().sendMessage(SendMessageRequest.newBuilder().addMessages(message).build())
-                .getStatus();
+        return SendMessageRequest.newBuilder().addMessages(message).build();
     }
 
     private MessagingServiceGrpc.MessagingServiceBlockingStub stub() {

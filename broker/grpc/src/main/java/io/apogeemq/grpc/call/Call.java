@@ -35,7 +35,7 @@ public final class Call {
     private final Forwarded identity;
     private final Charge charge;
     private final long endNanos;
-    private int users = 1; // of the charge: the stream, and each request on its way
+    private int users = 1; // of the charge: the stream, and work that is under way
     private boolean isOver;
 
     /** @param deadline null if the client has set none */
@@ -86,6 +86,15 @@ public final class Call {
         return charge;
     }
 
+    /** Keeps the memory charged until this work has ended too, so that cancelling calls gains a client nothing. */
+    public <T> CompletableFuture<T> keepMemoryFor(CompletableFuture<T> work) {
+        if (users > 0 && !work.isDone()) {
+            users++;
+            work.whenComplete((value, failure) -> leave());
+        }
+        return work;
+    }
+
     /** The time until the answer has to leave; 0 when it is late. */
     public long millisLeft() {
         return Math.max(0, TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime()));
@@ -108,28 +117,23 @@ public final class Call {
 
     /** The recent settings of a topic. */
     public CompletableFuture<TopicConfig> topic(String name) {
-        return client.topics().get(name, () -> askForTopic(name));
+        // Other calls may wait for the answer too.
+        return client.topics()
+                .get(name, () -> aside(Duration.ofMillis(millisLeft())).freshTopic(name));
     }
 
     /** The settings of a topic now, which also proves that the client may see it. */
     public CompletableFuture<TopicConfig> freshTopic(String name) {
-        return askForTopic(name)
-                .thenCompose(
-                        now ->
-                                client.topics()
-                                        .fresh(name, () -> CompletableFuture.completedFuture(now)));
-    }
-
-    private CompletableFuture<TopicConfig> askForTopic(String name) {
-        return aside(Duration.ofMillis(millisLeft())) // other calls may wait for the answer too
-                .forward(
-                        name,
-                        Destination.anyBroker(),
-                        target -> Forwarding.topicRequest(name),
-                        (target, answer) -> {
-                            Statuses.requireSuccess(answer);
-                            return TopicConfigJson.fromJson(answer.bodyBytes());
-                        });
+        return forward(
+                name,
+                Destination.anyBroker(),
+                target -> Forwarding.topicRequest(name),
+                (target, answer) -> {
+                    Statuses.requireSuccess(answer);
+                    TopicConfig config = TopicConfigJson.fromJson(answer.bodyBytes());
+                    client.topics().update(name, config);
+                    return config;
+                });
     }
 
     /** The recent settings of a group, from the given source if there are none. */
@@ -148,7 +152,6 @@ public final class Call {
             Destination destination,
             Function<Target, Request> request,
             BiFunction<Target, RemotingCommand, T> read) {
-        users++;
         return new Forwarding<>(this, topic, destination, request, read).start();
     }
 
@@ -189,7 +192,6 @@ public final class Call {
         isOver = true;
     }
 
-    /** A request that is still on its way keeps the memory, so cancelling calls gains a client nothing. */
     void leave() {
         if (--users == 0) {
             charge.release();

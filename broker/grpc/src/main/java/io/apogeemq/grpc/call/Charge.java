@@ -47,6 +47,10 @@ public final class Charge {
         reserved = kept;
     }
 
+    long bytes() {
+        return used;
+    }
+
     void release() {
         isReleased = true;
         reserve(0);

@@ -61,6 +61,11 @@ public final class Client {
         return id;
     }
 
+    /** The memory of its topics and subscriptions. */
+    public long bytes() {
+        return charge.bytes();
+    }
+
     /** A number that grows with each send, for choosing queues. */
     public int nextTurn() {
         return turn++;

@@ -32,6 +32,9 @@ import java.util.function.Function;
 final class Forwarding<T> {
     private static final int PAUSE_MILLIS = 100;
 
+    /** A shorter timeout says more about the client than about the broker. */
+    private static final int SILENCE_MILLIS = 1000;
+
     private final Call call;
     private final Routes routes;
     private final String topic;
@@ -106,13 +109,14 @@ final class Forwarding<T> {
         }
         Target target = chosen.get();
         Request sent = request.apply(target);
+        boolean isPatient = call.millisLeft() >= SILENCE_MILLIS;
         call.send(target.address(), sent)
                 .whenComplete(
                         (answer, failure) -> {
                             if (failure == null) {
                                 answered(target, answer);
                             } else {
-                                unanswered(target, sent, failure);
+                                unanswered(target, sent, isPatient, failure);
                             }
                         });
     }
@@ -128,7 +132,6 @@ final class Forwarding<T> {
                 hold(Statuses.refusal(answer));
             } else if (!mayBeMisrouted(answer) || !retriesWithFreshRoute()) {
                 result.complete(read.apply(target, answer));
-                call.leave();
             }
         } catch (RuntimeException e) {
             fail(e);
@@ -154,12 +157,14 @@ final class Forwarding<T> {
         return true;
     }
 
-    private void unanswered(Target target, Request sent, Throwable failure) {
+    private void unanswered(Target target, Request sent, boolean isPatient, Throwable failure) {
         boolean isUnsent = failure instanceof RemotingException.ConnectFailed;
         boolean isLost = failure instanceof RemotingException.Closed;
         if (!call.client().isClosed()) {
             routes.fresh(topic);
-            if (isUnsent || isLost || failure instanceof RemotingException.TimedOut) {
+            if (isUnsent
+                    || isLost
+                    || (isPatient && failure instanceof RemotingException.TimedOut)) {
                 routes.suspect(target.address());
             }
         }
@@ -219,6 +224,5 @@ final class Forwarding<T> {
 
     private void fail(Throwable failure) {
         result.completeExceptionally(Statuses.refusal(failure));
-        call.leave();
     }
 }

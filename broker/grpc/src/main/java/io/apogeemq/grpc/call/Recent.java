@@ -33,7 +33,10 @@ final class Recent<V> {
     CompletableFuture<V> get(String name, Supplier<CompletableFuture<V>> ask) {
         Entry entry = entry(name);
         if (entry.value == null) {
-            return fresh(name, ask);
+            CompletableFuture<V> first = new CompletableFuture<>();
+            entry.waiting.add(first);
+            refresh(name, entry, ask);
+            return first;
         }
         V last = entry.value;
         if (System.nanoTime() - entry.askedNanos > STALE_NANOS) {
@@ -42,13 +45,12 @@ final class Recent<V> {
         return CompletableFuture.completedFuture(last);
     }
 
-    /** The value of the next answer. */
-    CompletableFuture<V> fresh(String name, Supplier<CompletableFuture<V>> ask) {
-        Entry entry = entry(name);
-        CompletableFuture<V> next = new CompletableFuture<>();
-        entry.waiting.add(next);
-        refresh(name, entry, ask);
-        return next;
+    /** Replaces a value, if there is one, by a newer one. */
+    void update(String name, V value) {
+        Entry entry = entries.get(name);
+        if (entry != null && entry.value != null) {
+            entry.value = value;
+        }
     }
 
     private Entry entry(String name) {

@@ -54,7 +54,7 @@ public final class Rpcs extends HandlerRegistry {
                 refusals,
                 (call, out) ->
                         request ->
-                                handler.apply(call, request)
+                                call.keepMemoryFor(handler.apply(call, request))
                                         .whenComplete(
                                                 (response, failure) ->
                                                         answer(out, response, failure)));

@@ -42,6 +42,7 @@ public final class Registration {
     public static CompletableFuture<HeartbeatResponse> heartbeat(
             Call call, HeartbeatRequest request) {
         Client client = call.client();
+        call.charge().add(client.bytes()); // masters are told all of it
         Optional<ConsumerData> consumer = client.consuming();
         if (consumer.isEmpty() && !request.getGroup().getName().isEmpty()) {
             consumer =

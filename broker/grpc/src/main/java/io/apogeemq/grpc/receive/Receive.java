@@ -76,19 +76,24 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
         String topic = pop.topic().getName();
         long waitEndNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pop.waitMillis());
         call.client().addWaiting(endWait);
-        Groups.recent(call, pop.group(), topic)
-                .thenCompose(
-                        group ->
-                                call.forward(
-                                        topic,
-                                        Destination.masterOf(pop.brokerName(), Code.NOT_FOUND),
-                                        target ->
-                                                pop.request(
-                                                        group.consumeMessageOrderly(),
-                                                        TimeUnit.NANOSECONDS.toMillis(
-                                                                waitEndNanos - System.nanoTime()),
-                                                        call.millisLeft()),
-                                        this::popped))
+        CompletableFuture<Void> popping =
+                Groups.recent(call, pop.group(), topic)
+                        .thenCompose(
+                                group ->
+                                        call.forward(
+                                                topic,
+                                                Destination.masterOf(
+                                                        pop.brokerName(), Code.NOT_FOUND),
+                                                target ->
+                                                        pop.request(
+                                                                group.consumeMessageOrderly(),
+                                                                TimeUnit.NANOSECONDS.toMillis(
+                                                                        waitEndNanos
+                                                                                - System
+                                                                                        .nanoTime()),
+                                                                call.millisLeft()),
+                                                this::popped));
+        call.keepMemoryFor(popping)
                 .whenComplete(
                         (done, failure) -> {
                             call.client().removeWaiting(endWait);
@@ -156,14 +161,15 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
                             call.client(), leased.get(sent).message(), maxMessageBytes);
             boolean isLater = !body.isDone();
             isUnpacking = isLater;
-            body.whenComplete(
-                    (plain, failure) -> {
-                        isUnpacking = false;
-                        sendNext(plain, failure);
-                        if (isLater) {
-                            sendWhileReady();
-                        }
-                    });
+            call.keepMemoryFor(body)
+                    .whenComplete(
+                            (plain, failure) -> {
+                                isUnpacking = false;
+                                sendNext(plain, failure);
+                                if (isLater) {
+                                    sendWhileReady();
+                                }
+                            });
         }
         if (sent == leased.size()) {
             out.send(

@@ -10,6 +10,7 @@ import apache.rocketmq.v2.QueryAssignmentResponse;
 import apache.rocketmq.v2.QueryRouteRequest;
 import apache.rocketmq.v2.QueryRouteResponse;
 import apache.rocketmq.v2.Resource;
+import com.google.protobuf.MessageLite;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.grpc.call.Call;
@@ -42,11 +43,13 @@ public final class RouteQueries {
                                 call.freshRoute(topic)
                                         .thenApply(
                                                 route ->
-                                                        route(
-                                                                route,
-                                                                config,
-                                                                request.getTopic(),
-                                                                endpoints)));
+                                                        charged(
+                                                                call,
+                                                                route(
+                                                                        route,
+                                                                        config,
+                                                                        request.getTopic(),
+                                                                        endpoints))));
     }
 
     private static QueryRouteResponse route(
@@ -87,11 +90,13 @@ public final class RouteQueries {
                                 call.route(topic)
                                         .thenApply(
                                                 route ->
-                                                        assignment(
-                                                                route,
-                                                                config,
-                                                                request.getTopic(),
-                                                                endpoints)));
+                                                        charged(
+                                                                call,
+                                                                assignment(
+                                                                        route,
+                                                                        config,
+                                                                        request.getTopic(),
+                                                                        endpoints))));
     }
 
     private static QueryAssignmentResponse assignment(
@@ -116,6 +121,12 @@ public final class RouteQueries {
                             + "' has no readable queue: see the permission in 'mqadmin topicRoute'");
         }
         return response.build();
+    }
+
+    /** The answer is far larger than the request, and stays in memory until the client has read it. */
+    private static <R extends MessageLite> R charged(Call call, R response) {
+        call.charge().add(response.getSerializedSize());
+        return response;
     }
 
     private static MessageQueue.Builder queue(Resource topic, Holder holder, Endpoints endpoints) {

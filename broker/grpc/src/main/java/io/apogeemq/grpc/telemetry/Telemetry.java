@@ -57,8 +57,15 @@ public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.
         this.client = stream.client();
         this.out = out;
         this.maxMessageBytes = maxMessageBytes;
-        this.end = out::complete;
+        this.end = this::endUnlessLeaving;
         client.addWaiting(end);
+    }
+
+    /** A client that leaves ends the stream itself. If we did, Node's SDK would keep its process alive. */
+    private void endUnlessLeaving() {
+        if (!stream.isOver()) {
+            out.complete();
+        }
     }
 
     @Override
@@ -101,8 +108,9 @@ public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.
         unansweredBytes = 0;
         isAnswering = true;
         Call call = isAccepted ? stream.renewed(PATIENCE) : stream.aside(PATIENCE);
-        CompletableFuture.completedFuture(settings)
-                .thenCompose(it -> answer(call, it))
+        stream.keepMemoryFor(
+                        CompletableFuture.completedFuture(settings)
+                                .thenCompose(it -> answer(call, it)))
                 .whenComplete(
                         (answer, failure) -> {
                             isAnswering = false;
