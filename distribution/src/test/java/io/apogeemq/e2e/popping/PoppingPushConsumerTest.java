@@ -295,6 +295,7 @@ class PoppingPushConsumerTest {
         PushConsumer puller =
                 start(
                         cluster.push(topic)
+                                .maxRetries(1000)
                                 .retryLevel(1)
                                 .listener(
                                         message -> {
@@ -304,8 +305,8 @@ class PoppingPushConsumerTest {
                                                     : ConsumeResult.SUCCESS;
                                         }));
         pulled.awaitAll(cluster.send(topic, 0, 10));
-        cluster.awaitNoLag(topic);
         puller.close();
+        cluster.awaitNoLag(topic);
         Set<String> expected = new HashSet<>(cluster.send(topic, 10, 20));
         expected.add("k3");
         mqadmin("setConsumeMode -c Cluster -g switched -m PULL -t switched"); // not for our members

@@ -46,30 +46,30 @@ public final class MeasurePopAndGrpc {
     private final AdminClient admin;
     private final String broker;
     private final Path process;
-    private final Duration loadTime;
+    private final Duration totalTime;
 
     private int groups;
     private int leftInGroup; // of the backlog, for the newest group
     private SimpleConsumer consumer; // of that group; null: none yet
 
     private MeasurePopAndGrpc(
-            String nameServers, AdminClient admin, String pid, Duration loadTime) {
+            String nameServers, AdminClient admin, String pid, Duration totalTime) {
         this.nameServers = nameServers;
         this.admin = admin;
         Deadline.await(() -> !admin.cluster().masters().isEmpty(), () -> "no broker");
         this.broker = admin.cluster().masters().get(0).address();
         this.process = Path.of("/proc", pid);
-        this.loadTime = loadTime;
+        this.totalTime = totalTime;
     }
 
-    /** Arguments: NameServer, gRPC endpoint, the broker's process id, seconds of a load, a folder. */
+    /** Arguments: NameServer, gRPC endpoint, the broker's process id, seconds of all loads, a folder. */
     public static void main(String[] arguments) throws Exception {
-        Duration loadTime = Duration.ofSeconds(Long.parseLong(arguments[3]));
+        Duration totalTime = Duration.ofSeconds(Long.parseLong(arguments[3]));
         List<String> options = List.of("-Xms512m", "-Xmx512m", "-XX:+UseSerialGC");
         try (AdminClient admin = AdminClient.connect(arguments[0]);
                 SdkProcess sdk =
                         new SdkProcess(SdkProcess.NEWEST, Path.of(arguments[4]), options)) {
-            new MeasurePopAndGrpc(arguments[0], admin, arguments[2], loadTime)
+            new MeasurePopAndGrpc(arguments[0], admin, arguments[2], totalTime)
                     .run(sdk, "endpoints=" + arguments[1]);
         }
     }
@@ -81,6 +81,7 @@ public final class MeasurePopAndGrpc {
         String step = "messages=" + STEP;
         measure(
                 "send",
+                45,
                 () ->
                         count(
                                 sdk.begin(
@@ -89,11 +90,12 @@ public final class MeasurePopAndGrpc {
                                         step,
                                         "topic=sent",
                                         "bytes=" + BODY_BYTES)));
-        measure("pop", this::popAndAck);
+        measure("pop", 20, this::popAndAck);
         consumer.close();
         leftInGroup = 0;
         measure(
                 "receive",
+                35,
                 () ->
                         count(
                                 sdk.begin(
@@ -181,12 +183,14 @@ public final class MeasurePopAndGrpc {
                 .count();
     }
 
-    private void measure(String name, Callable<Long> step) throws Exception {
-        repeat(step, loadTime.multipliedBy(3).dividedBy(4));
+    /** gRPC gets most of the time, because its code takes longest to compile. */
+    private void measure(String name, int percentOfTime, Callable<Long> step) throws Exception {
+        Duration time = totalTime.multipliedBy(percentOfTime).dividedBy(100);
+        repeat(step, time.multipliedBy(3).dividedBy(4));
         long began = System.nanoTime();
         long allBefore = ticks(process);
         long compilerBefore = compilerTicks();
-        long messages = repeat(step, loadTime.dividedBy(4));
+        long messages = repeat(step, time.dividedBy(4));
         long compiler = compilerTicks() - compilerBefore;
         long rest = ticks(process) - allBefore - compiler;
         Map.of(
