@@ -292,7 +292,11 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        if (closed || (isEncrypted && isClosing)) {
+        if (closed) {
+            return;
+        }
+        if (isEncrypted && isClosing) {
+            receiver.publish(); // what came before the error, though it gets no answer
             return;
         }
         handling = true;

@@ -11,7 +11,7 @@ import io.netty.channel.PendingWriteQueue;
 import java.nio.channels.ClosedChannelException;
 
 /**
- * Feeds the TLS handler of a connection, one contiguous piece at a time, when the socket has taken
+ * Feeds the TLS handler of a connection, one copied piece at a time, when the socket has taken
  * the piece before. Left to itself, that handler would
  *
  * <ul>
@@ -19,7 +19,8 @@ import java.nio.channels.ClosedChannelException;
  *       its record is in the log;
  *   <li>encrypt all that a slow peer has asked for into direct memory, where it could wait as slices
  *       of the mapped log;
- *   <li>make a record of each message of a pull.
+ *   <li>make a record of each message of a pull;
+ *   <li>read the mapped log in native code, where a page that the disk can't read ends the process.
  * </ul>
  *
  * <p>What waits here counts towards the channel's back pressure. Promises of writes are not completed:
@@ -93,12 +94,6 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter implements Channel
     }
 
     private ByteBuf take(int bytes) {
-        ByteBuf first = (ByteBuf) waiting.current();
-        if (first.readableBytes() == bytes && first.nioBufferCount() == 1) {
-            first.retain();
-            waiting.remove();
-            return first;
-        }
         ByteBuf piece = context.alloc().directBuffer(bytes, bytes);
         try {
             while (piece.isWritable()) {

@@ -39,6 +39,7 @@ class PacedWritesTest {
     private final List<ByteBuf> leases = new CopyOnWriteArrayList<>();
     private final ByteBuf mapped = Unpooled.directBuffer(PULLED_BYTES).writeZero(PULLED_BYTES);
     private volatile Channel accepted;
+    private volatile boolean wasPublished;
     private Socket peer;
 
     /** Answers with slices of one buffer, as of the log; writing the records of sends fails. */
@@ -59,6 +60,7 @@ class PacedWritesTest {
         @Override
         public void publish() {
             if (hasStaged) {
+                wasPublished = true;
                 throw new IllegalStateException("the log can't be written");
             }
         }
@@ -131,6 +133,17 @@ class PacedWritesTest {
 
         assertEquals(1, leases.size());
         assertEquals(-1, first);
+    }
+
+    @Test
+    void aSendBeforeABrokenFrameIsPublished() throws IOException {
+        ByteBuf bytes = Unpooled.buffer();
+        new FrameEncoder().encode(RemotingCommand.request(SEND, fields -> {}), bytes);
+        bytes.writeLong(-1);
+
+        peer.getOutputStream().write(bytes.array(), 0, bytes.readableBytes());
+
+        await().atMost(PATIENCE).until(() -> wasPublished);
     }
 
     private void request(int code, int count) throws IOException {
