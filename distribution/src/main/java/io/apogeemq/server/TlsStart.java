@@ -26,7 +26,11 @@ final class TlsStart {
         TlsSettings tls = settings(values);
         var loops = new EventLoops("io", threads, transport, tls);
         try {
-            check(tls, loops.tls(), warn);
+            tls.warnings().forEach(warn);
+            if (loops.tlsClient().isPresent()) {
+                loops.tlsClient().get().prepare();
+            }
+            prepare(loops.tls(), warn);
             return loops;
         } catch (TlsException e) {
             loops.close();
@@ -41,23 +45,23 @@ final class TlsStart {
     /** For a program that has no file of settings. */
     static TlsSettings checkedSettings(Map<String, String> environment, Consumer<String> warn) {
         TlsSettings tls = TlsSettings.ofServer(environment, System.getProperties());
-        try (var server = new TlsServer(tls)) {
-            check(tls, server, warn);
-        }
-        return tls;
-    }
-
-    private static void check(TlsSettings tls, TlsServer server, Consumer<String> warn) {
         tls.warnings().forEach(warn);
         if (tls.client().isEnabled()) {
             try (var client = new TlsClient(tls.client())) {
                 client.prepare();
             }
         }
+        try (var server = new TlsServer(tls)) {
+            prepare(server, warn);
+        }
+        return tls;
+    }
+
+    private static void prepare(TlsServer server, Consumer<String> warn) {
         try {
             server.prepare();
         } catch (TlsException e) {
-            if (tls.mode() == TlsMode.ENFORCING) {
+            if (server.mode() == TlsMode.ENFORCING) {
                 throw e;
             }
             warn.accept("TLS is refused until this is mended: " + e.getMessage());

@@ -36,8 +36,13 @@ final class ConnectionPool {
         this.config = config;
         this.loops = loops;
         this.receiver = receiver;
-        this.tls = config.tls().isEnabled() ? new TlsClient(config.tls()) : null;
-        this.ownsTls = tls != null;
+        boolean isOfServer = config.tls().equals(loops.clientTls());
+        this.ownsTls = config.tls().isEnabled() && !isOfServer;
+        if (ownsTls) {
+            this.tls = new TlsClient(config.tls());
+        } else {
+            this.tls = isOfServer ? loops.tlsClient().orElse(null) : null;
+        }
         this.threads = loops.group();
     }
 

@@ -72,7 +72,7 @@ final class AcceptedLink implements Link {
         }
         try {
             var secure = new TlsLink(socket, tls.newEngine(), first);
-            secure.handshake();
+            secure.handshake(TlsServer.HANDSHAKE_TIMEOUT);
             return secure;
         } catch (TlsException e) {
             throw new IOException(e.getMessage(), e);

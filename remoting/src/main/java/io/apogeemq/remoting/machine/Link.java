@@ -1,9 +1,7 @@
 package io.apogeemq.remoting.machine;
 
 import io.apogeemq.remoting.tls.ClientTls;
-import io.apogeemq.remoting.tls.Failures;
 import io.apogeemq.remoting.tls.TlsClient;
-import io.apogeemq.remoting.tls.TlsException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -31,21 +29,11 @@ public interface Link extends AutoCloseable {
     /** Connects over a real socket; servers use {@link Machine#connect}. */
     static Link open(InetSocketAddress peer, ClientTls settings, Duration timeout)
             throws IOException {
-        Link socket = SocketLink.connect(peer, timeout);
         if (!settings.isEnabled()) {
-            return socket;
+            return SocketLink.connect(peer, timeout);
         }
         try (var tls = new TlsClient(settings)) {
-            var secure =
-                    new TlsLink(
-                            socket,
-                            tls.newEngine(peer.getHostString(), peer.getPort()),
-                            ByteBuffer.allocate(0));
-            secure.handshake();
-            return secure;
-        } catch (IOException | TlsException e) {
-            socket.close();
-            throw new IOException(Failures.ofClient(e).getMessage(), e);
+            return TlsLink.connect(peer, tls, timeout);
         }
     }
 

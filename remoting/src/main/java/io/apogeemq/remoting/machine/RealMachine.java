@@ -14,10 +14,12 @@ import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.Server;
 import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.tls.TlsServer;
+import io.apogeemq.remoting.tls.TlsClient;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -77,7 +79,10 @@ record RealMachine(EventLoops ioThreads, Clock clock) implements Machine {
 
     @Override
     public Link connect(String address, Duration timeout) throws IOException {
-        return Link.open(resolve(address), ioThreads.clientTls(), timeout);
+        Optional<TlsClient> tls = ioThreads.tlsClient();
+        return tls.isPresent()
+                ? TlsLink.connect(resolve(address), tls.get(), timeout)
+                : SocketLink.connect(resolve(address), timeout);
     }
 
     /** Without a handshake, which a frozen process would not answer. */

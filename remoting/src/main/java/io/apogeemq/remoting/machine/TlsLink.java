@@ -1,12 +1,16 @@
 package io.apogeemq.remoting.machine;
 
-import io.apogeemq.remoting.tls.TlsServer;
+import io.apogeemq.remoting.tls.Failures;
+import io.apogeemq.remoting.tls.TlsClient;
+import io.apogeemq.remoting.tls.TlsException;
 import io.netty.util.ReferenceCountUtil;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
@@ -52,10 +56,27 @@ final class TlsLink implements Link {
         received.put(first).flip();
     }
 
+    /**
+     * @param timeout of connecting, and again of the handshake
+     */
+    static TlsLink connect(InetSocketAddress peer, TlsClient tls, Duration timeout)
+            throws IOException {
+        Link socket = SocketLink.connect(peer, timeout);
+        try {
+            SSLEngine engine = tls.newEngine(peer.getHostString(), peer.getPort());
+            var secure = new TlsLink(socket, engine, ByteBuffer.allocate(0));
+            secure.handshake(timeout);
+            return secure;
+        } catch (IOException | TlsException e) {
+            socket.close();
+            throw new IOException(Failures.ofClient(e).getMessage(), e);
+        }
+    }
+
     /** Call once, before the rest. Closes the link if it fails. */
-    void handshake() throws IOException {
+    void handshake(Duration timeout) throws IOException {
         var timer = new CompletableFuture<Void>();
-        timer.orTimeout(TlsServer.HANDSHAKE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        timer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(
                         timedOut -> {
                             plain.close();

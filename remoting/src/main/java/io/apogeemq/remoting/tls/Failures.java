@@ -4,6 +4,7 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslClosedEngineException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.util.Locale;
 import javax.net.ssl.SSLException;
 
@@ -46,7 +47,7 @@ public final class Failures {
                 return new TlsException(cause.getMessage(), failure);
             }
         }
-        if (failure instanceof SslHandshakeTimeoutException) {
+        if (failure instanceof SslHandshakeTimeoutException || failure instanceof SocketTimeoutException) {
             return new TlsException("the server did not finish the TLS handshake in time", failure);
         }
         boolean isClosed = failure instanceof IOException && !(failure instanceof SSLException);

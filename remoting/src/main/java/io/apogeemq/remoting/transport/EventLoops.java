@@ -1,6 +1,7 @@
 package io.apogeemq.remoting.transport;
 
 import io.apogeemq.remoting.tls.ClientTls;
+import io.apogeemq.remoting.tls.TlsClient;
 import io.apogeemq.remoting.tls.TlsServer;
 import io.apogeemq.remoting.tls.TlsSettings;
 import io.netty.buffer.ByteBufAllocator;
@@ -25,6 +26,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.internal.PlatformDependent;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +54,7 @@ public final class EventLoops implements AutoCloseable {
     private final AtomicInteger accepted = new AtomicInteger();
     private final TlsServer tls;
     private final ClientTls clientTls;
+    private final Optional<TlsClient> tlsClient;
 
     /**
      * Creates io threads with the given transport.
@@ -86,6 +89,7 @@ public final class EventLoops implements AutoCloseable {
             TlsSettings tlsSettings) {
         this.tls = new TlsServer(tlsSettings);
         this.clientTls = tlsSettings.client();
+        this.tlsClient = clientTls.isEnabled() ? Optional.of(new TlsClient(clientTls)) : Optional.empty();
         this.transport = wanted.resolve();
         this.group =
                 new MultiThreadIoEventLoopGroup(
@@ -135,6 +139,14 @@ public final class EventLoops implements AutoCloseable {
         return clientTls;
     }
 
+    /**
+     * What all connections with {@link #clientTls} share, so that the last usable certificates outlive each
+     * of them. Empty for plaintext.
+     */
+    public Optional<TlsClient> tlsClient() {
+        return tlsClient;
+    }
+
     /** Number of connections opened by peers to all servers, which maintain it. */
     public AtomicInteger accepted() {
         return accepted;
@@ -171,6 +183,9 @@ public final class EventLoops implements AutoCloseable {
     public void close() {
         group.shutdownGracefully(0, STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
         tls.close();
+        if (tlsClient.isPresent()) {
+            tlsClient.get().close();
+        }
         for (IoThreadState state; (state = ioThreadStates.poll()) != null; ) {
             state.release();
         }

@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.remoting.server.TestPorts;
+import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.tls.KeyFiles;
 import io.apogeemq.remoting.tls.TestAuthority;
 import io.apogeemq.remoting.tls.TlsSettings;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,11 +105,53 @@ class TlsLinkTest {
         assertTrue(machine(Map.of("tls.enable", "true")).isAccepted(HOST + ':' + port, PATIENCE));
     }
 
+    @Test
+    void aHandshakeThatIsNotAnsweredEndsWithTheTimeoutOfTheLink() throws IOException {
+        opened.add(machine(Map.of()).listen(HOST, port));
+        Machine slave = machine(Map.of("tls.enable", "true"));
+
+        var failure =
+                assertThrows(
+                        IOException.class,
+                        () -> slave.connect(HOST + ':' + port, Duration.ofMillis(300)));
+
+        assertEquals("the server did not finish the TLS handshake in time", failure.getMessage());
+    }
+
+    @Test
+    void aServerConnectsWithItsPreviousFilesHalfWayThroughARenewal() throws IOException {
+        var authority = new TestAuthority(folder, "ca");
+        Map<String, String> master = authority.settings(authority.issue("master", HOST));
+        master.put("tls.server.need.client.auth", "require");
+        KeyFiles own = authority.issue("slave");
+        Map<String, String> settings = authority.settings(own);
+        settings.put("tls.enable", "true");
+        Machine slave = machine(settings);
+        Link.Port listening = machine(master).listen(HOST, port);
+        opened.add(listening);
+
+        for (int i = 0; i < 2; i++) {
+            CompletableFuture<String> served = serve(listening, new byte[0]);
+            try (Link link = slave.connect(HOST + ':' + port, PATIENCE)) {
+                link.write(ByteBuffer.allocate(8), ByteBuffer.allocate(0));
+                assertEquals("ok", served.join());
+            }
+            Files.deleteIfExists(own.key());
+        }
+        try (var client = (RemotingClient) slave.client()) {
+            client.prepareTls();
+        }
+    }
+
     /** Answers one link with its first eight bytes and the log; yields "ok" or the failure. */
     private CompletableFuture<String> serve(Map<String, String> settings, byte[] log)
             throws IOException {
         Link.Port listening = machine(settings).listen(HOST, port);
         opened.add(listening);
+        return serve(listening, log);
+    }
+
+    private static CompletableFuture<String> serve(Link.Port listening, byte[] log) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try (Link link = listening.accept()) {
