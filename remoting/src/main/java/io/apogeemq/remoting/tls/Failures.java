@@ -47,7 +47,8 @@ public final class Failures {
                 return new TlsException(cause.getMessage(), failure);
             }
         }
-        if (failure instanceof SslHandshakeTimeoutException || failure instanceof SocketTimeoutException) {
+        if (failure instanceof SslHandshakeTimeoutException
+                || failure instanceof SocketTimeoutException) {
             return new TlsException("the server did not finish the TLS handshake in time", failure);
         }
         boolean isClosed = failure instanceof IOException && !(failure instanceof SSLException);

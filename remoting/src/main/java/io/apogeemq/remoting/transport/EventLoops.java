@@ -89,7 +89,8 @@ public final class EventLoops implements AutoCloseable {
             TlsSettings tlsSettings) {
         this.tls = new TlsServer(tlsSettings);
         this.clientTls = tlsSettings.client();
-        this.tlsClient = clientTls.isEnabled() ? Optional.of(new TlsClient(clientTls)) : Optional.empty();
+        this.tlsClient =
+                clientTls.isEnabled() ? Optional.of(new TlsClient(clientTls)) : Optional.empty();
         this.transport = wanted.resolve();
         this.group =
                 new MultiThreadIoEventLoopGroup(

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.remoting.tls.KeyFiles;
 import io.apogeemq.remoting.tls.TestAuthority;
 import io.apogeemq.remoting.tls.TlsSettings;
