@@ -1,5 +1,6 @@
 package io.apogeemq.broker.config;
 
+import io.apogeemq.remoting.protocol.pop.RequestMode;
 import io.apogeemq.common.config.ConfigKey;
 
 /** Settings of POP consumption. */
@@ -11,6 +12,23 @@ public final class PopKeys {
                     .reloadable()
                     .means(
                             "true: popped messages are retried through %RETRY%group+topic, not %RETRY%group_topic; both are always read")
+                    .build();
+
+    public static final ConfigKey DEFAULT_MESSAGE_REQUEST_MODE =
+            ConfigKey.oneOf("defaultMessageRequestMode", RequestMode.Mode.class)
+                    .defaultsTo("PULL")
+                    .lenient()
+                    .reloadable()
+                    .means("for consumers that ask the broker for their queues, unless `mqadmin setConsumeMode` has set a mode")
+                    .build();
+
+    public static final ConfigKey DEFAULT_POP_SHARE_QUEUE_NUM =
+            ConfigKey.integer("defaultPopShareQueueNum")
+                    .defaultsTo(-1)
+                    .range(Integer.MIN_VALUE, Integer.MAX_VALUE)
+                    .lenient()
+                    .reloadable()
+                    .means("with that default, a member also pops the queues of so many others; 0 or less: of all")
                     .build();
 
     public static final ConfigKey MAX_POP_LEASES_PER_GROUP =
@@ -34,6 +52,6 @@ public final class PopKeys {
 
     /** All keys, in the order of the reference. */
     static ConfigKey[] all() {
-        return new ConfigKey[] {ENABLE_RETRY_TOPIC_V2, MAX_POP_LEASES_PER_GROUP, MAX_POP_LEASES};
+        return new ConfigKey[] {ENABLE_RETRY_TOPIC_V2, DEFAULT_MESSAGE_REQUEST_MODE, DEFAULT_POP_SHARE_QUEUE_NUM, MAX_POP_LEASES_PER_GROUP, MAX_POP_LEASES};
     }
 }

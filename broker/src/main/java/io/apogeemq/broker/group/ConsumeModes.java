@@ -29,7 +29,7 @@ public final class ConsumeModes implements StateTable, TopicDependent {
 
     ConsumeModes() {}
 
-    /** Empty if no mode was set: then the group is told to pull. */
+    /** Empty if no mode was set: then the broker's default holds. */
     public Optional<RequestMode> find(String group, String topic) {
         return modes.isEmpty()
                 ? Optional.empty()

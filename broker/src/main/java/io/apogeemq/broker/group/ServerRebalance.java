@@ -1,5 +1,9 @@
 package io.apogeemq.broker.group;
 
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.broker.config.PopKeys;
+import io.apogeemq.broker.config.LiveConfig;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.common.group.MessageModel;
@@ -34,9 +38,11 @@ import java.util.stream.IntStream;
 public final class ServerRebalance {
     private final ConsumerGroups consumers;
     private final ConsumeModes modes;
+    private final LiveConfig live;
     private final TopicRoutes routes;
 
-    public ServerRebalance(ConsumerGroups consumers, ConsumeModes modes, TopicRoutes routes) {
+    public ServerRebalance(ConsumerGroups consumers, ConsumeModes modes, LiveConfig live, TopicRoutes routes) {
+ this.live = requireNonNull(live, "live");
         this.modes = requireNonNull(modes, "modes");
         this.consumers = requireNonNull(consumers, "consumers");
         this.routes = requireNonNull(routes, "routes");
@@ -79,15 +85,21 @@ public final class ServerRebalance {
         if (asked.messageModel() == MessageModel.BROADCASTING) {
             return assigned(queues, QueryAssignmentResponseBody.PULL);
         }
-        return modes.find(asked.consumerGroup(), asked.topic())
-                .filter(it -> it.mode() == RequestMode.Mode.POP)
-                .map(it -> popped(queues, allocation, clients.size(), index, it.popShareQueueNum()))
-                .map(share -> assigned(share, QueryAssignmentResponseBody.POP))
-                .orElseGet(
-                        () ->
-                                assigned(
-                                        allocation.share(queues, clients.size(), index),
-                                        QueryAssignmentResponseBody.PULL));
+        RequestMode mode = mode(asked.consumerGroup(), asked.topic());
+        return mode.mode() == RequestMode.Mode.POP
+                ? assigned(popped(queues, allocation, clients.size(), index, mode.popShareQueueNum()), QueryAssignmentResponseBody.POP)
+                : assigned(allocation.share(queues, clients.size(), index), QueryAssignmentResponseBody.PULL);
+    }
+
+    /** Retry topics are always pulled. */
+    private RequestMode mode(String group, String topic) {
+        ConfigValues values = live.values();
+        RequestMode.Mode usual =
+                TopicName.isRetry(topic)
+                        ? RequestMode.Mode.PULL
+                        : values.enumOf(PopKeys.DEFAULT_MESSAGE_REQUEST_MODE, RequestMode.Mode.class);
+        return modes.find(group, topic)
+                .orElse(new RequestMode(topic, group, usual, values.intOf(PopKeys.DEFAULT_POP_SHARE_QUEUE_NUM)));
     }
 
     /** The client's own share and that of the next {@code others}. Each client gets a queue, however many there are. */

@@ -147,8 +147,34 @@ class ServerRebalanceTest {
         }
     }
 
+    @Test
+    void theDefaultModeHoldsUnlessOneIsSetButNotForRetries() {
+        byte[] setting = "defaultMessageRequestMode=POP".getBytes(StandardCharsets.UTF_8);
+        broker.call(RemotingCommand.request(RequestCode.UPDATE_BROKER_CONFIG, CommandHeader.EMPTY, setting));
+        assertEquals(List.of("POP", "POP"), modes("T"));
+        assertEquals(List.of("PULL", "PULL", "PULL", "PULL"), modes("%RETRY%" + GROUP));
+
+        broker.createTopic("T", 2, 6);
+        setMode(RequestMode.Mode.PULL, 0);
+
+        assertEquals(List.of("PULL", "PULL", "PULL", "PULL"), modes("T"));
+    }
+
+    private List<String> modes(String topic) {
+        return QueryAssignmentResponseBody.fromJson(ask(topic, CLIENT, "AVG").body())
+                .messageQueueAssignments()
+                .orElseThrow()
+                .stream()
+                .map(Assignment::mode)
+                .toList();
+    }
+
     private void setMode(int sharedQueues) {
-        byte[] mode = new RequestMode("T", GROUP, RequestMode.Mode.POP, sharedQueues).toJson();
+        setMode(RequestMode.Mode.POP, sharedQueues);
+    }
+
+    private void setMode(RequestMode.Mode wanted, int sharedQueues) {
+        byte[] mode = new RequestMode("T", GROUP, wanted, sharedQueues).toJson();
         assertEquals(
                 ResponseCode.SUCCESS,
                 broker.call(
@@ -178,9 +204,13 @@ class ServerRebalanceTest {
     }
 
     private Answer ask(String clientId, String strategy) {
+        return ask("T", clientId, strategy);
+    }
+
+    private Answer ask(String topic, String clientId, String strategy) {
         var body =
                 new QueryAssignmentRequestBody(
-                        "T", GROUP, clientId, strategy, MessageModel.CLUSTERING);
+                        topic, GROUP, clientId, strategy, MessageModel.CLUSTERING);
         return broker.call(
                 RemotingCommand.request(
                         RequestCode.QUERY_ASSIGNMENT, CommandHeader.EMPTY, body.toJson()));
