@@ -1,5 +1,7 @@
 package io.apogeemq.broker;
 
+import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
+import java.util.List;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -76,6 +78,23 @@ class RetentionTest {
         byte[] body = new byte[BODY_BYTES];
         new Random(number).nextBytes(body);
         return body;
+    }
+
+    @Test
+    void aGroupThatPopsGoesOnBehindItsDeletedLeases() {
+        assertEquals(0, pop().get(0).queueOffset());
+        long min = deleteExpired();
+
+        broker.skip(Duration.ofHours(2));
+
+        await().atMost(30, TimeUnit.SECONDS).until(() -> broker.status().get("apogee.popLeases").equals("0"));
+        assertEquals(min, pop().get(0).queueOffset());
+        assertEquals(0, broker.maxOffset("%RETRY%P_T", 0));
+    }
+
+    private List<MessageExt> pop() {
+        var header = new PopMessageRequestHeader("P", "T", -1, 1, 3_600_000, 0, 0, 0, "", "", false, "", false);
+        return broker.call(RequestCode.POP_MESSAGE, header).messages();
     }
 
     @Test

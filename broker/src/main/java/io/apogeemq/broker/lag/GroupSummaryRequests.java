@@ -1,5 +1,6 @@
 package io.apogeemq.broker.lag;
 
+import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.stats.BrokerStats;
@@ -98,7 +99,7 @@ final class GroupSummaryRequests {
         }
         SortedSet<String> consumed = new TreeSet<>(members.subscriptions().keySet());
         lags.forEach(lag -> consumed.add(lag.topic()));
-        consumed.remove(retries);
+        consumed.removeIf(topic -> topic.equals(retries) || TopicMark.isPopRetryTopic(group, topic));
         return new GroupSummary(
                 group,
                 List.copyOf(consumed),

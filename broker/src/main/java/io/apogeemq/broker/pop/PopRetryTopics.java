@@ -36,12 +36,16 @@ final class PopRetryTopics implements TopicDependent {
         return config != null && config.isReadable() ? config.readQueueNums() : 0;
     }
 
-    /** Whether a group may read and write a retry topic with the older name. */
+    /** Whether a group may write to a retry topic with the older name. */
     boolean isFree(String retryTopic, String group) {
         return groups.findOrNull(GroupName.ofRetryOrDeadLetterTopic(retryTopic).orElseThrow())
                         == null
-                && (offsets.committed(group, retryTopic, 0) != ConsumerOffsets.NO_OFFSET
-                        || offsets.groupsOf(retryTopic).isEmpty());
+                && (hasOffset(retryTopic, group) || offsets.groupsOf(retryTopic).isEmpty());
+    }
+
+    /** Whether the group has retries there from before another one took the name, or has been given some by a move. */
+    boolean hasOffset(String retryTopic, String group) {
+        return offsets.committed(group, retryTopic, 0) != ConsumerOffsets.NO_OFFSET;
     }
 
     @Override

@@ -99,13 +99,17 @@ final class PopTopic {
             return List.of();
         }
         List<PopQueue> found = new ArrayList<>(v1 + v2);
-        for (int queueId = 0; queueId < v1 && ownsV1(); queueId++) {
+        for (int queueId = 0; queueId < v1 && readsV1(); queueId++) {
             found.add(queue(TopicMark.RETRY_V1, queueId));
         }
         for (int queueId = 0; queueId < v2; queueId++) {
             found.add(queue(TopicMark.RETRY_V2, queueId));
         }
         return found;
+    }
+
+    private boolean readsV1() {
+        return all.retries().hasOffset(storedTopic(TopicMark.RETRY_V1), group) || ownsV1();
     }
 
     /** See {@link PopRetryTopics#isFree}. */

@@ -70,7 +70,7 @@ final class Redelivery {
     }
 
     /**
-     * Whether the message has left its queue: it is copied, or no longer stored. Never throws.
+     * Whether the message has left its queue: it is copied, no longer stored, or another group's. Never throws.
      *
      * @param isPulled whether retries go to the retry topic that the group pulls
      */
@@ -82,12 +82,13 @@ final class Redelivery {
                 return OneMessage.isGone(result, lease.offset());
             }
             try (found) {
-                return OneMessage.isGone(found, lease.offset())
-                        || sendOn(
-                                queue.owner(),
-                                SourceRecord.of(found.slices().get(0)),
-                                lease,
-                                isPulled);
+                if (OneMessage.isGone(found, lease.offset())) {
+                    return true;
+                }
+                SourceRecord message = SourceRecord.of(found.slices().get(0));
+                byte[] properties = message.encodedProperties();
+                return OwnRetries.isForeign(queue, properties, properties.length)
+                        || sendOn(queue.owner(), message, lease, isPulled);
             }
         } catch (RuntimeException e) { // the boundary of one message
             warn(queue.owner(), e.toString());

@@ -162,7 +162,7 @@ final class Round {
                             from,
                             wanted,
                             maxBytes - records.bytes(),
-                            ask.filter());
+                            OwnRetries.narrow(queue, ask.filter()));
             if (isLeftOut(read)) {
                 return;
             }

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.pop;
 
+import io.apogeemq.broker.metrics.Samples;
 import static io.apogeemq.broker.BrokerFixture.get;
 import static io.apogeemq.broker.pop.Popper.HOUR;
 import static io.apogeemq.broker.pop.Popper.awaitThat;
@@ -204,7 +205,7 @@ class PopOperationsTest {
         group.setMode("POP");
         group.send(0, "failed", "leased");
         group.fail(group.pop().get(0));
-        broker.awaitVisible("%RETRY%DroppedGroup_Dropped", 0, 1);
+        awaitThat(() -> group.committed(0) == 1); // the retry is made
         assertTrue(modes().contains("DroppedGroup"));
 
         group.admin(
@@ -324,5 +325,46 @@ class PopOperationsTest {
         MessageExt again = group.next().get(0).message();
         assertEquals("Redriven", again.topic());
         assertEquals(0, again.reconsumeTimes());
+    }
+
+
+    @Test
+    void aGroupKeepsItsRetriesWhenAnotherTakesTheNameOfTheirTopicAndGetsNoneOfTheOthers() {
+        String shared = "%RETRY%TwinGroup_Twin";
+        Popper group = Popper.of(broker, "Twin", 1);
+        group.send(0, "before", "after");
+        List<PoppedMessage> popped = group.pop();
+        group.fail(popped.get(0));
+        broker.awaitVisible(shared, 0, 1);
+
+        Popper twin = new Popper(broker, "TwinGroup_Twin", shared);
+        twin.setGroup("'consumeEnable':true");
+        twin.sendWith(0, "RETRY_TOPIC\1Other\2", "of another topic");
+        twin.sendWith(0, "RETRY_TOPIC\1Twin\2REAL_TOPIC\1" + shared + "\2", "sent back");
+        group.fail(popped.get(1));
+        broker.awaitVisible("%RETRY%TwinGroup+Twin", 0, 1);
+
+        List<PoppedMessage> again = group.pop();
+        assertEquals(List.of("before", "after"), bodies(again));
+        group.ackAll(again);
+        assertEquals(List.of(), group.pop());
+        assertEquals(0, lag(group, shared).lag().behind());
+    }
+
+    @Test
+    void metricsCountLeasesTheirEndsAndTheLimit(@TempDir Path directory) {
+        try (BrokerFixture own = new BrokerFixture(directory, "maxPopLeases=2")) {
+            Popper group = Popper.of(own, "Counted", 1);
+            group.send(0, "a", "b", "c");
+            List<PoppedMessage> popped = group.pop();
+            assertEquals(List.of(), group.pop());
+            Samples.await(own.broker(), 2, "apogee_pop_leases");
+            Samples.await(own.broker(), 1, "apogee_pop_at_limit_total");
+
+            group.fail(popped.get(0));
+
+            Samples.await(own.broker(), 1, "apogee_pop_leases");
+            Samples.await(own.broker(), 1, "apogee_pop_leases_expired_total");
+        }
     }
 }
