@@ -24,7 +24,7 @@
         @for(MessageRow row : matches.messages())
           <tr>
             <th scope="row"><a href="${row.url()}">${ui.exactTime(row.storeTimestamp())}</a></th>
-            <td>@template.message.place(ui = ui, topic = row.topic())</td>
+            <td>@template.message.place(ui = ui, topic = row.topic(), owner = row.group())</td>
             @if(ui.policy().showsContent())
               <td class="mono">${row.keys().orElse("")}</td>
               <td class="mono muted">${row.preview().orElse("")}</td>

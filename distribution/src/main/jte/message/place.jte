@@ -4,8 +4,9 @@
 @import io.apogeemq.console.frame.Ui
 @param Ui ui
 @param String topic
+@param String owner = ""
 <%-- A topic; for that of a group's retries or dead letters, the group. --%>
-!{String group = GroupName.ofRetryOrDeadLetterTopic(topic).orElse("");}
+!{String group = owner.isEmpty() ? GroupName.ofRetryOrDeadLetterTopic(topic).orElse("") : owner;}
 @if(TopicName.isDeadLetter(topic))
   @template.ui.badge(tone = "bad", text = ui.t("message.state.DEAD_LETTER")) <a href="${Link.to("dlq", group).url()}">${group}</a>
 @elseif(!group.isEmpty())

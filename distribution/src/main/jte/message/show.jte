@@ -10,7 +10,7 @@
 !{MessageView.Storage storage = view.storage();}
 !{String deadIn = view.deadIn().orElse("");}
 @template.layout(ui = ui, title = message.msgId(), parent = deadIn.isEmpty() ? "messages" : "dlq", badges = @`
-  <span>@template.message.place(ui = ui, topic = message.topic())</span>
+  <span>@template.message.place(ui = ui, topic = message.topic(), owner = message.group())</span>
 `, actions = @`
   <button class="button" type="button" data-copy="${message.msgId()}">${ui.t("message.copyId")}</button>
   @if(!deadIn.isEmpty())

@@ -1,7 +1,5 @@
 package io.apogeemq.broker;
 
-import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
-import java.util.List;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -20,6 +18,7 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.PropertiesText;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
 import io.apogeemq.store.retention.RetentionConfig;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -32,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -87,13 +87,16 @@ class RetentionTest {
 
         broker.skip(Duration.ofHours(2));
 
-        await().atMost(30, TimeUnit.SECONDS).until(() -> broker.status().get("apogee.popLeases").equals("0"));
+        await().atMost(30, TimeUnit.SECONDS)
+                .until(() -> broker.status().get("apogee.popLeases").equals("0"));
         assertEquals(min, pop().get(0).queueOffset());
         assertEquals(0, broker.maxOffset("%RETRY%P_T", 0));
     }
 
     private List<MessageExt> pop() {
-        var header = new PopMessageRequestHeader("P", "T", -1, 1, 3_600_000, 0, 0, 0, "", "", false, "", false);
+        var header =
+                new PopMessageRequestHeader(
+                        "P", "T", -1, 1, 3_600_000, 0, 0, 0, "", "", false, "", false);
         return broker.call(RequestCode.POP_MESSAGE, header).messages();
     }
 

@@ -1,7 +1,7 @@
 package io.apogeemq.broker.config;
 
-import io.apogeemq.remoting.protocol.pop.RequestMode;
 import io.apogeemq.common.config.ConfigKey;
+import io.apogeemq.remoting.protocol.pop.RequestMode;
 
 /** Settings of POP consumption. */
 public final class PopKeys {
@@ -19,7 +19,8 @@ public final class PopKeys {
                     .defaultsTo("PULL")
                     .lenient()
                     .reloadable()
-                    .means("for consumers that ask the broker for their queues, unless `mqadmin setConsumeMode` has set a mode")
+                    .means(
+                            "for consumers that ask the broker for their queues, unless `mqadmin setConsumeMode` has set a mode")
                     .build();
 
     public static final ConfigKey DEFAULT_POP_SHARE_QUEUE_NUM =
@@ -28,7 +29,8 @@ public final class PopKeys {
                     .range(Integer.MIN_VALUE, Integer.MAX_VALUE)
                     .lenient()
                     .reloadable()
-                    .means("with that default, a member also pops the queues of so many others; 0 or less: of all")
+                    .means(
+                            "with that default, a member also pops the queues of so many others; 0 or less: of all")
                     .build();
 
     public static final ConfigKey MAX_POP_LEASES_PER_GROUP =
@@ -52,6 +54,12 @@ public final class PopKeys {
 
     /** All keys, in the order of the reference. */
     static ConfigKey[] all() {
-        return new ConfigKey[] {ENABLE_RETRY_TOPIC_V2, DEFAULT_MESSAGE_REQUEST_MODE, DEFAULT_POP_SHARE_QUEUE_NUM, MAX_POP_LEASES_PER_GROUP, MAX_POP_LEASES};
+        return new ConfigKey[] {
+            ENABLE_RETRY_TOPIC_V2,
+            DEFAULT_MESSAGE_REQUEST_MODE,
+            DEFAULT_POP_SHARE_QUEUE_NUM,
+            MAX_POP_LEASES_PER_GROUP,
+            MAX_POP_LEASES
+        };
     }
 }

@@ -71,7 +71,9 @@ public final class GroupFeature {
         var rebalance =
                 new ServerRebalance(
                         consumers(),
-                        modes(), host.live(), TopicRoutes.ofNameServers(nameServers, host.client()));
+                        modes(),
+                        host.live(),
+                        TopicRoutes.ofNameServers(nameServers, host.client()));
         host.serve(HEART_BEAT, clients::heartbeat, HeartbeatProcessor.HEARTBEAT, IO, ANY_ROLE);
         host.serve(
                 UNREGISTER_CLIENT,

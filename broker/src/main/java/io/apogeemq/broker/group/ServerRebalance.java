@@ -1,14 +1,14 @@
 package io.apogeemq.broker.group;
 
-import io.apogeemq.common.topic.TopicName;
-import io.apogeemq.common.config.ConfigValues;
-import io.apogeemq.broker.config.PopKeys;
-import io.apogeemq.broker.config.LiveConfig;
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.config.PopKeys;
+import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentRequestBody;
@@ -41,8 +41,9 @@ public final class ServerRebalance {
     private final LiveConfig live;
     private final TopicRoutes routes;
 
-    public ServerRebalance(ConsumerGroups consumers, ConsumeModes modes, LiveConfig live, TopicRoutes routes) {
- this.live = requireNonNull(live, "live");
+    public ServerRebalance(
+            ConsumerGroups consumers, ConsumeModes modes, LiveConfig live, TopicRoutes routes) {
+        this.live = requireNonNull(live, "live");
         this.modes = requireNonNull(modes, "modes");
         this.consumers = requireNonNull(consumers, "consumers");
         this.routes = requireNonNull(routes, "routes");
@@ -87,8 +88,12 @@ public final class ServerRebalance {
         }
         RequestMode mode = mode(asked.consumerGroup(), asked.topic());
         return mode.mode() == RequestMode.Mode.POP
-                ? assigned(popped(queues, allocation, clients.size(), index, mode.popShareQueueNum()), QueryAssignmentResponseBody.POP)
-                : assigned(allocation.share(queues, clients.size(), index), QueryAssignmentResponseBody.PULL);
+                ? assigned(
+                        popped(queues, allocation, clients.size(), index, mode.popShareQueueNum()),
+                        QueryAssignmentResponseBody.POP)
+                : assigned(
+                        allocation.share(queues, clients.size(), index),
+                        QueryAssignmentResponseBody.PULL);
     }
 
     /** Retry topics are always pulled. */
@@ -97,9 +102,15 @@ public final class ServerRebalance {
         RequestMode.Mode usual =
                 TopicName.isRetry(topic)
                         ? RequestMode.Mode.PULL
-                        : values.enumOf(PopKeys.DEFAULT_MESSAGE_REQUEST_MODE, RequestMode.Mode.class);
+                        : values.enumOf(
+                                PopKeys.DEFAULT_MESSAGE_REQUEST_MODE, RequestMode.Mode.class);
         return modes.find(group, topic)
-                .orElse(new RequestMode(topic, group, usual, values.intOf(PopKeys.DEFAULT_POP_SHARE_QUEUE_NUM)));
+                .orElse(
+                        new RequestMode(
+                                topic,
+                                group,
+                                usual,
+                                values.intOf(PopKeys.DEFAULT_POP_SHARE_QUEUE_NUM)));
     }
 
     /** The client's own share and that of the next {@code others}. Each client gets a queue, however many there are. */

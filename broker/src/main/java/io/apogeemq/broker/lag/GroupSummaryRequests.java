@@ -1,6 +1,5 @@
 package io.apogeemq.broker.lag;
 
-import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.stats.BrokerStats;
@@ -15,6 +14,7 @@ import io.apogeemq.remoting.protocol.lag.GroupSummary;
 import io.apogeemq.remoting.protocol.lag.GroupSummary.Letters;
 import io.apogeemq.remoting.protocol.lag.Lag;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageReads;
 import java.util.ArrayList;
@@ -99,7 +99,8 @@ final class GroupSummaryRequests {
         }
         SortedSet<String> consumed = new TreeSet<>(members.subscriptions().keySet());
         lags.forEach(lag -> consumed.add(lag.topic()));
-        consumed.removeIf(topic -> topic.equals(retries) || TopicMark.isPopRetryTopic(group, topic));
+        consumed.removeIf(
+                topic -> topic.equals(retries) || TopicMark.isPopRetryTopic(group, topic));
         return new GroupSummary(
                 group,
                 List.copyOf(consumed),

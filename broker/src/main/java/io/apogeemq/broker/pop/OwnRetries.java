@@ -12,8 +12,10 @@ import java.nio.charset.StandardCharsets;
  * another group: see {@link PopRetryTopics}.
  */
 record OwnRetries(PopQueue queue, EntryFilter wanted) implements EntryFilter {
-    private static final byte[] ORIGIN = PropertyKeys.RETRY_TOPIC.getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] DELAYED_FOR = PropertyKeys.REAL_TOPIC.getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] ORIGIN =
+            PropertyKeys.RETRY_TOPIC.getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] DELAYED_FOR =
+            PropertyKeys.REAL_TOPIC.getBytes(StandardCharsets.US_ASCII);
 
     static EntryFilter narrow(PopQueue queue, EntryFilter wanted) {
         return queue.mark() == TopicMark.RETRY_V1 ? new OwnRetries(queue, wanted) : wanted;
@@ -24,7 +26,8 @@ record OwnRetries(PopQueue queue, EntryFilter wanted) implements EntryFilter {
         if (queue.mark() != TopicMark.RETRY_V1) {
             return false;
         }
-        String origin = PropertyScanner.text(properties, 0, length, ORIGIN); // RocketMQ's copies name none
+        String origin =
+                PropertyScanner.text(properties, 0, length, ORIGIN); // RocketMQ's copies name none
         return (!origin.isEmpty() && !origin.equals(queue.owner().topic()))
                 || PropertyScanner.text(properties, 0, length, DELAYED_FOR).equals(queue.topic());
     }
@@ -42,6 +45,7 @@ record OwnRetries(PopQueue queue, EntryFilter wanted) implements EntryFilter {
     @Override
     public PropertyFilter propertyFilter() {
         PropertyFilter others = wanted.propertyFilter();
-        return (properties, length) -> !isForeign(queue, properties, length) && others.accepts(properties, length);
+        return (properties, length) ->
+                !isForeign(queue, properties, length) && others.accepts(properties, length);
     }
 }

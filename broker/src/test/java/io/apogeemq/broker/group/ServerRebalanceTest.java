@@ -150,7 +150,9 @@ class ServerRebalanceTest {
     @Test
     void theDefaultModeHoldsUnlessOneIsSetButNotForRetries() {
         byte[] setting = "defaultMessageRequestMode=POP".getBytes(StandardCharsets.UTF_8);
-        broker.call(RemotingCommand.request(RequestCode.UPDATE_BROKER_CONFIG, CommandHeader.EMPTY, setting));
+        broker.call(
+                RemotingCommand.request(
+                        RequestCode.UPDATE_BROKER_CONFIG, CommandHeader.EMPTY, setting));
         assertEquals(List.of("POP", "POP"), modes("T"));
         assertEquals(List.of("PULL", "PULL", "PULL", "PULL"), modes("%RETRY%" + GROUP));
 

@@ -1,6 +1,5 @@
 package io.apogeemq.broker.pop;
 
-import io.apogeemq.broker.metrics.Samples;
 import static io.apogeemq.broker.BrokerFixture.get;
 import static io.apogeemq.broker.pop.Popper.HOUR;
 import static io.apogeemq.broker.pop.Popper.awaitThat;
@@ -14,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.broker.metrics.Samples;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -326,7 +326,6 @@ class PopOperationsTest {
         assertEquals("Redriven", again.topic());
         assertEquals(0, again.reconsumeTimes());
     }
-
 
     @Test
     void aGroupKeepsItsRetriesWhenAnotherTakesTheNameOfTheirTopicAndGetsNoneOfTheOthers() {

@@ -1,6 +1,7 @@
 package io.apogeemq.client.admin;
 
 import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.MessageQueue;
@@ -27,7 +28,9 @@ import io.apogeemq.remoting.protocol.group.GetSubscriptionGroupConfigRequestHead
 import io.apogeemq.remoting.protocol.group.ProducerConnection;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.pop.RequestMode;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,6 +41,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Manages the consumer groups of a cluster: settings, members and offsets.
@@ -61,12 +66,57 @@ public final class Groups {
     /** The names of all groups with a retry topic. */
     public SortedSet<String> names() {
         SortedSet<String> names = new TreeSet<>();
-        for (String topic : topics.names()) {
+        Set<String> all = new HashSet<>(topics.names());
+        for (String topic : all) {
             if (TopicName.isRetry(topic)) {
-                names.add(topic.substring(TopicName.RETRY_PREFIX.length()));
+                names.addAll(owners(topic, all::contains));
             }
         }
         return names;
+    }
+
+    /**
+     * The groups whose retries a topic holds. {@code %RETRY%a_b} may be that of the group {@code a_b}, that of the group
+     * {@code a} for popping the topic {@code b}, or both, so its brokers are asked. If they don't tell, the name decides.
+     *
+     * @throws IllegalArgumentException if it is no retry topic
+     */
+    public SortedSet<String> ownersOf(String retryTopic) {
+        if (!TopicName.isRetry(retryTopic)) {
+            throw new IllegalArgumentException("'" + retryTopic + "' is no retry topic");
+        }
+        return owners(retryTopic, topic -> true);
+    }
+
+    private SortedSet<String> owners(String retryTopic, Predicate<String> mayExist) {
+        String named = GroupName.ofRetryOrDeadLetterTopic(retryTopic).orElseThrow();
+        boolean isAmbiguous =
+                retryTopic.equals(GroupName.retryTopic(named))
+                        && IntStream.range(0, named.length())
+                                .anyMatch(
+                                        at ->
+                                                named.charAt(at) == '_'
+                                                        && mayExist.test(named.substring(at + 1)));
+        SortedSet<String> owners = new TreeSet<>();
+        if (isAmbiguous) {
+            readers(retryTopic).stream()
+                    .filter(
+                            group ->
+                                    group.equals(named)
+                                            || TopicMark.isPopRetryTopic(group, retryTopic))
+                    .forEach(owners::add);
+        }
+        return owners.isEmpty() ? new TreeSet<>(Set.of(named)) : owners;
+    }
+
+    private Set<String> readers(String topic) {
+        try {
+            return topics.groups(topic);
+        } catch (
+                MqException
+                        e) { // a broker that is down, or that denies it, must not fail a whole list
+            return Set.of();
+        }
     }
 
     /** Creates or updates a group on one broker. */

@@ -83,10 +83,16 @@ public final class GroupName {
         return TopicName.RETRY_PREFIX + group + '+' + topic;
     }
 
-    /** The group of a retry or dead-letter topic; empty for any other topic. */
+    /**
+     * The group of a retry or dead-letter topic; empty for any other topic. A {@link #popRetryTopic}
+     * can't be told from that of a group named {@code group_topic}: only its offsets show whose it is.
+     */
     public static Optional<String> ofRetryOrDeadLetterTopic(String topic) {
         if (TopicName.isRetry(topic)) {
-            return Optional.of(topic.substring(TopicName.RETRY_PREFIX.length()));
+            int plus = topic.indexOf('+');
+            return Optional.of(
+                    topic.substring(
+                            TopicName.RETRY_PREFIX.length(), plus < 0 ? topic.length() : plus));
         }
         if (TopicName.isDeadLetter(topic)) {
             return Optional.of(topic.substring(TopicName.DEAD_LETTER_PREFIX.length()));

@@ -13,15 +13,11 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.protocol.group.ClientConnection;
 import io.apogeemq.remoting.protocol.group.ConsumerConnection;
 import io.apogeemq.remoting.protocol.lag.LagReport;
-import io.apogeemq.remoting.protocol.lag.TopicLag;
-import io.apogeemq.remoting.protocol.pop.TopicMark;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.commons.cli.Options;
 
 /**
@@ -129,15 +125,6 @@ public final class ConsumerProgress {
                 call.warn("group '" + group + "' skipped: " + e.getMessage());
             }
         }
-        // Groups are found by their retry topics, and one that pops has more of them.
-        Set<String> ofPops = new HashSet<>();
-        for (GroupOverview.Row row : rows) {
-            row.report().topics().stream()
-                    .map(TopicLag::topic)
-                    .filter(topic -> TopicMark.isPopRetryTopic(row.group(), topic))
-                    .forEach(ofPops::add);
-        }
-        rows.removeIf(row -> ofPops.contains(GroupName.retryTopic(row.group())));
         GroupOverview overview = new GroupOverview(rows);
         call.answer(overview, overview::print);
     }

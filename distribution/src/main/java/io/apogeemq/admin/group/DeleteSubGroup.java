@@ -8,8 +8,13 @@ import io.apogeemq.admin.Targets;
 import io.apogeemq.client.admin.Topics;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.commons.cli.Option;
 import org.apache.commons.cli.Options;
 
@@ -49,11 +54,24 @@ public final class DeleteSubGroup {
         List<String> ownTopics =
                 List.of(GroupName.retryTopic(group), GroupName.deadLetterTopic(group));
         Topics topics = call.admin().topics();
+        Set<String> kept = ConcurrentHashMap.newKeySet();
         Targets targets = Targets.of(call);
         targets.each(
                 address -> {
                     call.admin().groups().delete(address, group, removesOffsets);
-                    ownTopics.forEach(topic -> deleteIfThere(topics, address, topic));
+                    for (String topic : ownTopics) {
+                        Optional<String> other = popperOf(topics, address, topic, group);
+                        if (other.isEmpty()) {
+                            deleteIfThere(topics, address, topic);
+                        } else if (kept.add(topic)) {
+                            call.warn(
+                                    "topic '"
+                                            + topic
+                                            + "' is kept: group '"
+                                            + other.get()
+                                            + "' pops its retries there");
+                        }
+                    }
                     call.line(
                             "delete subscription group ["
                                     + group
@@ -64,7 +82,9 @@ public final class DeleteSubGroup {
                                     + " success.");
                 });
         if (!clusterName.isEmpty()) { // with a single broker, the others keep the topics and routes
-            ownTopics.forEach(topic -> topics.deleteRoute(clusterName, topic));
+            ownTopics.stream()
+                    .filter(topic -> !kept.contains(topic))
+                    .forEach(topic -> topics.deleteRoute(clusterName, topic));
         }
         if (call.isJson()) {
             call.answer(
@@ -75,6 +95,21 @@ public final class DeleteSubGroup {
                     out -> {});
         }
         targets.requireAll();
+    }
+
+    /** The retry topic of "a_b" may hold what the group "a" has yet to pop of the topic "b". */
+    private static Optional<String> popperOf(
+            Topics topics, String address, String topic, String group) {
+        if (!TopicName.isRetry(topic) || group.indexOf('_') < 0) {
+            return Optional.empty();
+        }
+        try {
+            return topics.groupsOn(address, topic).stream()
+                    .filter(other -> TopicMark.isPopRetryTopic(other, topic))
+                    .findFirst();
+        } catch (BrokerRefusedException e) { // the right to delete a group is enough
+            return Optional.empty();
+        }
     }
 
     private static void deleteIfThere(Topics topics, String address, String topic) {

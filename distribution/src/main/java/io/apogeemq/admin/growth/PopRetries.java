@@ -42,6 +42,7 @@ record PopRetries(
             brokers.tell(
                     target, address -> brokers.admin().topics().update(address, retries.config()));
         }
+        claim(brokers.topic(target, topic), offsets.group());
         List<CopyRange> ranges =
                 IntStream.range(0, retries.ends().size())
                         .mapToObj(
@@ -70,5 +71,20 @@ record PopRetries(
         copying.start(order);
         recorded.await(copying::incomplete);
         copying.discard();
+    }
+
+    /** An offset makes the retries the group's, whoever else has a right to the name of their topic. */
+    private void claim(TopicWork atTarget, String group) {
+        if (atTarget.offsetsOf(group).hasAny()) {
+            return;
+        }
+        Brokers brokers = session.brokers();
+        brokers.tell(
+                target,
+                address ->
+                        brokers.admin()
+                                .cluster()
+                                .contents(address)
+                                .commit(group, atTarget.topic(), 0, atTarget.begins().get(0)));
     }
 }

@@ -15,6 +15,7 @@ import io.apogeemq.remoting.protocol.group.ConsumerConnection;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.lag.QueueLag;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
+import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,6 +34,7 @@ final class GroupStates {
     private final BrokerNode broker;
     private final MessageExt message;
     private final List<MessageExt> waitingCopies = new ArrayList<>();
+    private final String originTopic;
     private final List<MessageExt> inOriginTopic;
 
     /** @param broker that has the message */
@@ -43,7 +45,8 @@ final class GroupStates {
         waitingCopies.addAll(copiesIn(TopicName.SCHEDULE));
         waitingCopies.addAll(copiesIn(TopicName.TIMER_WHEEL));
         String origin = DeadLetterFilter.originTopic(message.properties());
-        inOriginTopic = copiesIn(origin.isEmpty() ? message.topic() : origin);
+        originTopic = origin.isEmpty() ? message.topic() : origin;
+        inOriginTopic = copiesIn(originTopic);
     }
 
     GroupState in(String group) {
@@ -61,6 +64,19 @@ final class GroupStates {
         String deadLetters = GroupName.deadLetterTopic(group);
         List<MessageExt> copies = new ArrayList<>(copiesIn(retries));
         copies.addAll(copiesIn(deadLetters));
+        // The older name may be another group's, whose copies have no pop time.
+        copiesIn(GroupName.popRetryTopic(group, originTopic)).stream()
+                .filter(
+                        it ->
+                                it.properties().has(PropertyKeys.FIRST_POP_TIME)
+                                        || it.properties().has(PropertyKeys.REDRIVEN_FROM))
+                .filter(
+                        it ->
+                                it.properties()
+                                        .getOr(PropertyKeys.REDRIVEN_FROM, deadLetters)
+                                        .equals(deadLetters))
+                .forEach(copies::add);
+        copies.addAll(copiesIn(GroupName.popRetryTopicV2(group, originTopic)));
         waitingCopies.stream()
                 .filter(it -> it.properties().getOr(PropertyKeys.REAL_TOPIC, "").equals(retries))
                 .forEach(copies::add);
@@ -71,7 +87,8 @@ final class GroupStates {
                                         .getOr(PropertyKeys.REDRIVEN_FROM, "")
                                         .equals(deadLetters))
                 .forEach(copies::add);
-        if (GroupName.ofRetryOrDeadLetterTopic(message.topic()).equals(Optional.of(group))) {
+        if (GroupName.ofRetryOrDeadLetterTopic(message.topic()).equals(Optional.of(group))
+                || TopicMark.isPopRetryTopic(group, message.topic())) {
             copies.add(message); // even without an index
         }
         return copies.stream()

@@ -130,6 +130,10 @@ public final class MessagePages {
 
     /** A group may have its offsets on other brokers so far, so all are asked. */
     private Answers<List<String>> groupsOf(Lineup brokers, MessageExt message, Query query) {
+        if (query.group().isEmpty() && TopicName.isRetry(message.topic())) {
+            List<String> owners = List.copyOf(admin.groups().ownersOf(message.topic()));
+            return new Answers<>(List.of(owners), Map.of(), List.of());
+        }
         Optional<String> only =
                 query.group().isEmpty()
                         ? GroupName.ofRetryOrDeadLetterTopic(message.topic())

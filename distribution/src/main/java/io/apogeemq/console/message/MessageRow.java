@@ -1,6 +1,7 @@
 package io.apogeemq.console.message;
 
 import io.apogeemq.client.admin.LocatedMessage;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
@@ -44,6 +45,17 @@ public record MessageRow(
                 message.body().length,
                 withContent ? Optional.of(BodyView.preview(message)) : Optional.empty(),
                 message.properties());
+    }
+
+    /** The group of a retry or a dead letter; empty for any other message. */
+    public String group() {
+        String named = GroupName.ofRetryOrDeadLetterTopic(topic).orElse("");
+        String suffix = '_' + properties.getOr(PropertyKeys.RETRY_TOPIC, "");
+        boolean isPopRetry =
+                topic.equals(GroupName.retryTopic(named))
+                        && named.endsWith(suffix)
+                        && properties.has(PropertyKeys.FIRST_POP_TIME);
+        return isPopRetry ? named.substring(0, named.length() - suffix.length()) : named;
     }
 
     /** The page of this copy. */

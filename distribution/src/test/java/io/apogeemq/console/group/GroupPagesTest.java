@@ -89,6 +89,20 @@ class GroupPagesTest {
                                             + "?group=poppers"),
                             "groups",
                             "state"));
+
+            consumer.extend(leased.get(1), Duration.ofMillis(1));
+
+            String failed = "/api/v1/messages/" + leased.get(1).message().offsetMsgId();
+            Deadline.await(
+                    () -> column(http.json(failed), "groups", "state").equals(List.of("retrying")),
+                    () -> http.get(failed).body());
+            String retry = "/messages/" + column(http.json(failed), "groups", "copyId").get(0);
+            Deadline.await(
+                    () ->
+                            column(http.json("/api/v1" + retry), "groups", "group")
+                                    .equals(List.of("poppers")),
+                    () -> http.get("/api/v1" + retry).body());
+            assertFalse(http.text(retry).contains("/groups/poppers_popped"));
         }
     }
 

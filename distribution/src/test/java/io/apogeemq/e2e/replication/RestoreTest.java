@@ -19,6 +19,7 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
+import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import io.apogeemq.store.replica.NextOffset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -102,6 +103,29 @@ class RestoreTest {
             createTopic("Orders", 2);
             assertEquals(List.of(), stored(), folder);
             group.stop(folder);
+        }
+    }
+
+    @Test
+    void aGroupThatPopsKeepsItsLeasesAndRetries() {
+        try (AdminClient admin = AdminClient.connect(group.nameServers())) {
+            var before = new PoppingGroup(admin, lead("a").address());
+            createTopic("Orders", 1);
+            traffic.send(0, 3);
+            List<PoppedMessage> popped = before.pop(3);
+            before.ack(popped.get(2));
+            before.fail(popped.get(1));
+            group.stop("a"); // or the last second might be repeated
+            lead("a");
+            backUp();
+            group.stop("a");
+
+            restore("b");
+
+            var after = new PoppingGroup(admin, lead("b").address());
+            assertEquals(PoppingGroup.ids(popped.subList(1, 2)), PoppingGroup.ids(after.pop(1)));
+            after.ack(popped.get(0));
+            assertEquals(3, group.committed(group.member("b"), "P", "Orders", 1));
         }
     }
 

@@ -1,7 +1,6 @@
 package io.apogeemq.e2e.replication;
 
 import static io.apogeemq.e2e.replication.GrowingCluster.sorted;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,8 +15,6 @@ import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
 import io.apogeemq.remoting.protocol.lock.LockBatchResponseBody;
-import io.apogeemq.remoting.protocol.pop.ChangeInvisibleTimeRequestHeader;
-import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,57 +72,21 @@ class TopicMoveTest {
     @Test
     void aGroupThatPopsGetsItsRetriesAndOpenMessagesAtTheTarget() {
         cluster.send("Orders", 2);
-        List<PoppedMessage> popped = pop("a", 2);
-        var failed = ChangeInvisibleTimeRequestHeader.of("P", "Orders", popped.get(0).receipt(), 0);
-        call("a", RemotingCommand.request(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, failed))
-                .release();
-        await().atMost(Deadline.LONG)
-                .until(
-                        () ->
-                                cluster.admin()
-                                        .growth()
-                                        .topic(cluster.master("a"), "%RETRY%P_Orders")
-                                        .filter(it -> it.messages() == 1)
-                                        .isPresent());
+        var source = new PoppingGroup(cluster.admin(), cluster.master("a"));
+        List<PoppedMessage> popped = source.pop(2);
+        source.fail(popped.get(0));
 
         cluster.run(MOVE + " --finish");
 
         assertEquals(
-                popped.stream().map(it -> it.message().msgId()).collect(Collectors.toSet()),
-                pop("b", 2).stream().map(it -> it.message().msgId()).collect(Collectors.toSet()));
+                Map.of(0, 0L),
+                cluster.offsets("b", "P", PoppingGroup.RETRIES),
+                "they are the group's");
+        var target = new PoppingGroup(cluster.admin(), cluster.master("b"));
+        assertEquals(
+                PoppingGroup.ids(popped),
+                PoppingGroup.ids(target.pop(PoppingGroup.ids(popped).size())));
         assertEquals(List.of(), cluster.admin().copyJobs().list(cluster.master("b")));
-    }
-
-    private List<PoppedMessage> pop(String broker, int count) {
-        var header =
-                new PopMessageRequestHeader(
-                        "P", "Orders", -1, 32, 3_600_000, 1000, 0, 0, "", "", false, "", false);
-        List<PoppedMessage> popped = new ArrayList<>();
-        await().atMost(Deadline.LONG)
-                .pollDelay(Duration.ZERO)
-                .until(
-                        () -> {
-                            RemotingCommand answer =
-                                    call(
-                                            broker,
-                                            RemotingCommand.request(
-                                                    RequestCode.POP_MESSAGE, header));
-                            popped.addAll(PoppedMessage.allOf(answer, broker));
-                            answer.release();
-                            return popped.stream()
-                                            .map(it -> it.message().msgId())
-                                            .distinct()
-                                            .count()
-                                    >= count;
-                        });
-        return popped;
-    }
-
-    private RemotingCommand call(String broker, RemotingCommand request) {
-        return cluster.admin()
-                .connections()
-                .call(cluster.master(broker), request, Deadline.LONG)
-                .join();
     }
 
     @Test

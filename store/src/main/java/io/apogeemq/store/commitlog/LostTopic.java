@@ -41,7 +41,9 @@ final class LostTopic {
         byte[] name = new byte[length];
         bytes(window, file, at + lengthBytes, length).get(0, name);
         String topic = new String(name, StandardCharsets.US_ASCII);
-        return TopicName.hasLegalCharacters(topic) || TopicName.problem(topic).isEmpty() ? topic : "";
+        return TopicName.hasLegalCharacters(topic) || TopicName.problem(topic).isEmpty()
+                ? topic
+                : "";
     }
 
     private static ByteBuffer bytes(LogWindow window, LogFile file, long position, int length)
