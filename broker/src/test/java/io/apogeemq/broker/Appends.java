@@ -38,6 +38,10 @@ final class Appends {
         return message(RequestCode.SEND_MESSAGE_V2, topic, properties, new byte[1]);
     }
 
+    static RemotingCommand send(String topic, byte[] body) {
+        return message(RequestCode.SEND_MESSAGE_V2, topic, "", body);
+    }
+
     static RemotingCommand batch(String topic, MessageProperties properties) {
         Message only = Message.of(topic, new byte[1]).withProperties(properties);
         return batch(topic, BatchEncoder.encode(List.of(only)));

@@ -7,8 +7,10 @@ import static io.apogeemq.remoting.code.RequestCode.AUTH_CREATE_ACL;
 import static io.apogeemq.remoting.code.RequestCode.AUTH_CREATE_USER;
 import static io.apogeemq.remoting.code.RequestCode.AUTH_DELETE_USER;
 import static io.apogeemq.remoting.code.RequestCode.CHECK_TRANSACTION_STATE;
+import static io.apogeemq.remoting.code.RequestCode.CONSUMER_SEND_MSG_BACK;
 import static io.apogeemq.remoting.code.RequestCode.COPY_JOB;
 import static io.apogeemq.remoting.code.RequestCode.DIVERT_BACKLOG;
+import static io.apogeemq.remoting.code.RequestCode.END_TRANSACTION;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.GET_CONSUMER_LIST_BY_GROUP;
 import static io.apogeemq.remoting.code.RequestCode.HEART_BEAT;
@@ -17,12 +19,14 @@ import static io.apogeemq.remoting.code.RequestCode.PULL_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT;
 import static io.apogeemq.remoting.code.RequestCode.QUERY_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.REDRIVE_DEAD_LETTERS;
+import static io.apogeemq.remoting.code.RequestCode.RESUME_CHECK_HALF_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.SEND_MESSAGE_V2;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_TOPIC;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_BROKER_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.VIEW_MESSAGE_BY_ID;
 import static io.apogeemq.remoting.code.ResponseCode.NO_PERMISSION;
 import static io.apogeemq.remoting.code.ResponseCode.SUCCESS;
+import static io.apogeemq.remoting.code.ResponseCode.SYSTEM_ERROR;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -41,12 +45,16 @@ import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.RequestSignature;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.admin.ResumeCheckHalfMessageRequestHeader;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
@@ -63,6 +71,7 @@ import io.apogeemq.remoting.protocol.query.ViewMessageRequestHeader;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
 import io.apogeemq.remoting.protocol.redrive.RedriveRequestHeader;
+import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
 import io.apogeemq.remoting.protocol.topic.CreateTopicRequestHeader;
 import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
 import io.apogeemq.remoting.protocol.user.AclInfo;
@@ -71,13 +80,17 @@ import io.apogeemq.remoting.protocol.user.UserInfo;
 import io.apogeemq.remoting.protocol.user.UserRequestHeader;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -87,6 +100,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SideDoorsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Credentials ROOT = new Credentials("root", "hush-root");
+    private static final int HEADER_BYTES =
+            RecordLayout.headerBytes(RecordLayout.IPV4_HOST_BYTES, RecordLayout.IPV4_HOST_BYTES);
 
     @TempDir static Path directory;
     private static BrokerFixture broker;
@@ -229,6 +244,68 @@ class SideDoorsTest {
             refused(mallory, Appends.end(half, "payers", EndTransactionRequestHeader.ROLLBACK));
             succeeds(ROOT, Appends.end(half, "payers", EndTransactionRequestHeader.ROLLBACK));
         }
+    }
+
+    @Test
+    void aBodyThatLooksLikeARecordIsNoMessage() {
+        Answer half = succeeds(ROOT, Appends.half("wages", "absent", ""));
+        long number = half.number("queueOffset");
+        String own = "PGROUP\1PG\2REAL_TOPIC\1open\2REAL_QID\0010\2";
+        var rollBack =
+                new EndTransactionRequestHeader(
+                        "",
+                        "PG",
+                        number,
+                        plant(TopicName.TRANSACTION_HALF, number, own),
+                        EndTransactionRequestHeader.ROLLBACK,
+                        false,
+                        "",
+                        "");
+        var sendBack =
+                new ConsumerSendMsgBackRequestHeader(
+                        plant("%RETRY%CG", 0, "RETRY_TOPIC\1wages\2"), "CG", 0, "", "", false, 16);
+        long givenUp = plant(TopicName.TRANSACTION_CHECK_EXHAUSTED, 0, own);
+        var resume = new ResumeCheckHalfMessageRequestHeader("", MessageId.text(new byte[4], 1, givenUp));
+
+        assertEquals(
+                Collections.nCopies(4, SYSTEM_ERROR),
+                Stream.of(
+                                RemotingCommand.request(END_TRANSACTION, rollBack),
+                                RemotingCommand.request(CONSUMER_SEND_MSG_BACK, sendBack),
+                                RemotingCommand.request(RESUME_CHECK_HALF_MESSAGE, resume),
+                                view(plant("open", 0, "")))
+                        .map(request -> call(mallory, request).code())
+                        .toList());
+        succeeds(ROOT, Appends.end(half, "absent", EndTransactionRequestHeader.COMMIT));
+    }
+
+    /** Sends a body that is a valid record at the offset where it ends up, and returns that. */
+    private static long plant(String topic, long queueOffset, String properties) {
+        LongUnaryOperator sendFor =
+                at -> {
+                    byte[] body = record(topic, queueOffset, at, properties);
+                    return offsetOf(succeeds(mallory, Appends.send("open", body))) + HEADER_BYTES;
+                };
+        while (true) { // again if the broker has appended something in between
+            long first = sendFor.applyAsLong(0);
+            long expected = 2 * sendFor.applyAsLong(0) - first;
+            if (sendFor.applyAsLong(expected) == expected) {
+                return expected;
+            }
+        }
+    }
+
+    private static byte[] record(String topic, long queueOffset, long at, String properties) {
+        int propertyBytes = properties.length() + RecordLayout.RECORD_CRC_BYTES;
+        int size = HEADER_BYTES + 1 + topic.length() + Short.BYTES + propertyBytes;
+        ByteBuffer out = ByteBuffer.allocate(size).putInt(size).putInt(RecordLayout.MAGIC_V1);
+        out.putLong(RecordLayout.QUEUE_OFFSET, queueOffset).putLong(RecordLayout.PHYSICAL_OFFSET, at);
+        out.position(HEADER_BYTES).put((byte) topic.length()).put(topic.getBytes(UTF_8));
+        out.putShort((short) propertyBytes).put(properties.getBytes(UTF_8));
+        CRC32 crc = new CRC32();
+        crc.update(out.array(), 0, out.position());
+        var digits = new StringBuilder("%010d".formatted(crc.getValue() & 0x7FFFFFFF)).reverse();
+        return out.put((PropertyKeys.RECORD_CRC + '\1' + digits + '\2').getBytes(UTF_8)).array();
     }
 
     @Test

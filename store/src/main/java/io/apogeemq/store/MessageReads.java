@@ -27,6 +27,12 @@ public interface MessageReads {
      */
     Optional<MappedSlice> record(long physicalOffset);
 
+    /**
+     * As {@link #record}, for an offset that a client names: only a message that is in its queue, or
+     * on its way there. A producer can send a body that looks like a record, checksum included.
+     */
+    Optional<MappedSlice> message(long physicalOffset);
+
     /** Finds messages by key; empty if this store has no index. */
     Optional<QueryResult> query(KeyQuery wanted);
 

@@ -285,6 +285,11 @@ public final class MessageStore
         return parts.reader.record(physicalOffset);
     }
 
+    @Override
+    public Optional<MappedSlice> message(long physicalOffset) {
+        return parts.reader.message(physicalOffset, dispatched().value());
+    }
+
     /** Finds records that need not be confirmed yet; confined to one thread. */
     public AppendedRecords appendedRecords() {
         return parts.appendedRecords();

@@ -24,7 +24,6 @@ import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.remoting.transport.RemotingException;
 import io.apogeemq.store.MessageReads;
-import io.apogeemq.store.file.MappedSlice;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -182,7 +181,8 @@ public final class ClientRelay {
     }
 
     private byte[] record(String msgId, Rights rights) {
-        Optional<MappedSlice> found = store.record(MessageId.parse(msgId).physicalOffset());
+        Optional<byte[]> found =
+                ViewMessageProcessor.forClients(store, MessageId.parse(msgId).physicalOffset(), rights);
         if (found.isEmpty()) {
             throw new RequestRefused(
                     ResponseCode.SYSTEM_ERROR,
@@ -190,9 +190,7 @@ public final class ClientRelay {
                             + msgId
                             + "' here");
         }
-        try (MappedSlice slice = found.get()) {
-            return ViewMessageProcessor.forClients(slice, rights);
-        }
+        return found.get();
     }
 
     private static void relay(ConsumerMember member, RemotingCommand request, Reply reply) {

@@ -31,8 +31,23 @@ public final class ViewMessageProcessor {
         this.store = requireNonNull(store, "store");
     }
 
-    /** A copy of a record, for whoever may read its topic. One of the journal gets zeros for its body, since tables may hold secrets; tools that walk the log need its length. */
-    public static byte[] forClients(MappedSlice slice, Rights rights) {
+    /**
+     * A copy of the record at an offset, for whoever may read its topic. What no queue has, such as
+     * the messages of a deleted topic, only super users find.
+     */
+    public static Optional<byte[]> forClients(MessageReads store, long physicalOffset, Rights rights) {
+        Optional<MappedSlice> found =
+                rights.isSuperUser() ? store.record(physicalOffset) : store.message(physicalOffset);
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        try (MappedSlice slice = found.get()) {
+            return Optional.of(copy(slice, rights));
+        }
+    }
+
+    /** The journal may hold secrets, so its bodies are zeros: tools that walk the log need their length. */
+    private static byte[] copy(MappedSlice slice, Rights rights) {
         SourceRecord record = SourceRecord.of(slice);
         rights.requireReadingStored(record.addressedTopic());
         byte[] bytes = new byte[slice.length()];
@@ -50,17 +65,13 @@ public final class ViewMessageProcessor {
     /** Handles the request. */
     public void view(RemotingCommand request, Reply reply) {
         long physicalOffset = ViewMessageRequestHeader.read(request.fields()).offset();
-        Optional<MappedSlice> found = store.record(physicalOffset);
+        Optional<byte[]> found = forClients(store, physicalOffset, reply.rights());
         if (found.isEmpty()) {
             reply.fail(
                     ResponseCode.SYSTEM_ERROR,
                     "look message by offset failed, no message starts at " + physicalOffset);
             return;
         }
-        byte[] record;
-        try (MappedSlice slice = found.get()) {
-            record = forClients(slice, reply.rights());
-        }
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, record));
+        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, found.get()));
     }
 }

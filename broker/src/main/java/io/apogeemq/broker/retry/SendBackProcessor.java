@@ -131,7 +131,7 @@ public final class SendBackProcessor implements RequestProcessor {
         requireWritableBroker();
         ackPolicy.requireReplicas();
         SubscriptionGroupConfig group = rules.group(asked.group());
-        Optional<MappedSlice> found = store.record(asked.offset());
+        Optional<MappedSlice> found = store.message(asked.offset());
         if (found.isEmpty()) {
             throw refused(
                     "look message by offset failed, " + asked.offset() + ": no message there");

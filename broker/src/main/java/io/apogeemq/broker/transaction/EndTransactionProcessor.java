@@ -93,7 +93,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
             reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null)); // asked again later
             return;
         }
-        Optional<MappedSlice> found = store.record(header.commitLogOffset());
+        Optional<MappedSlice> found = store.message(header.commitLogOffset());
         if (found.isEmpty()) {
             refuse(
                     header,

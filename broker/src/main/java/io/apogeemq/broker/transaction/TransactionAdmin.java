@@ -87,7 +87,7 @@ public final class TransactionAdmin {
     /** Handles RESUME_CHECK_HALF_MESSAGE (323). */
     public void resume(RemotingCommand request, Reply reply) {
         String id = ResumeCheckHalfMessageRequestHeader.read(request.fields()).msgId();
-        Optional<MappedSlice> found = store.record(MessageId.parse(id).physicalOffset());
+        Optional<MappedSlice> found = store.message(MessageId.parse(id).physicalOffset());
         if (found.isEmpty()) {
             throw new RequestRefused(
                     ResponseCode.SYSTEM_ERROR, "there is no message with the id '" + id + "' here");

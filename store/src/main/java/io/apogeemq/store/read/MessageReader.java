@@ -3,6 +3,7 @@ package io.apogeemq.store.read;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.store.commitlog.CommitLog;
 import io.apogeemq.store.commitlog.RecordProbe;
+import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.commitlog.RecordScanner.RecordCheck;
 import io.apogeemq.store.file.MappedFile;
 import io.apogeemq.store.file.MappedSlice;
@@ -265,10 +266,61 @@ public final class MessageReader {
         return Optional.empty();
     }
 
+    /**
+     * The record at an offset, unless it is only a part of another one, or no queue has it.
+     *
+     * @param dispatched where a record begins; those before it are in their queues
+     */
+    public Optional<MappedSlice> message(long physicalOffset, long dispatched) {
+        Optional<MappedSlice> found = record(physicalOffset);
+        if (found.isEmpty()) {
+            return found;
+        }
+        boolean isReal = false;
+        try {
+            isReal =
+                    physicalOffset < dispatched
+                            ? isInItsQueue(trust.scanner())
+                            : follows(dispatched, physicalOffset);
+        } finally {
+            if (!isReal) {
+                found.get().close();
+            }
+        }
+        return isReal ? found : Optional.empty();
+    }
+
+    private boolean isInItsQueue(RecordScanner record) {
+        long physicalOffset = record.physicalOffset();
+        long queueOffset = record.queueOffset();
+        return queues.find(record.topic(), record.queueId())
+                .filter(queue -> physicalOffset(queue, queueOffset) == physicalOffset)
+                .isPresent();
+    }
+
+    /** Whether the sizes of the records from a known one on lead to an offset. Its file is leased. */
+    private boolean follows(long known, long physicalOffset) {
+        MappedFile file = commitLog.files().find(physicalOffset).orElseThrow();
+        long at = Math.max(known, file.firstOffset());
+        while (at < physicalOffset) {
+            int size = file.buffer().getInt((int) (at - file.firstOffset()));
+            if (size <= 0) {
+                return false;
+            }
+            at += size;
+        }
+        return at == physicalOffset;
+    }
+
     /** Store time of an entry's message, or {@code absent}. */
     public long storeTimestamp(ConsumeQueue queue, long queueOffset, long absent) {
+        long physicalOffset = physicalOffset(queue, queueOffset);
+        return physicalOffset == ABSENT ? absent : storeTimestampAt(physicalOffset, absent);
+    }
+
+    private long physicalOffset(ConsumeQueue queue, long queueOffset) {
         if (queueOffset < queue.minOffset() || queueOffset >= queue.maxOffset()) {
-            return absent;
+            return ABSENT;
         }
         EntryBuffer entries = singleEntries.get();
         try {
@@ -276,9 +328,7 @@ public final class MessageReader {
         } catch (IOException e) {
             throw new UncheckedIOException("queue of topic '" + queue.topic() + "'", e);
         }
-        return entries.count() == 0 || !entries.hasMessage(0)
-                ? absent
-                : storeTimestampAt(entries.physicalOffset(0), absent);
+        return entries.count() == 0 || !entries.hasMessage(0) ? ABSENT : entries.physicalOffset(0);
     }
 
     /** Store time of the record at an offset, or {@code absent}. */
