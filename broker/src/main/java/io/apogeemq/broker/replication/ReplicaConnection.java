@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * the socket.
  *
  * <p>Threads: {@code ha-send} writes to the connection, {@code ha-reports} reads from it. Any
- * thread calls {@link #wake}, {@link #closeIfSilent} and {@link #close}.
+ * thread calls {@link #wake}, {@link #expire} and {@link #close}.
  */
 final class ReplicaConnection implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ReplicaConnection.class);
@@ -50,6 +51,7 @@ final class ReplicaConnection implements AutoCloseable {
 
     // written by: reports, before the sender starts
     private boolean isOurs;
+    private volatile BooleanSupplier mayStay = () -> true;
     private volatile InSyncSet.Replica replica;
     private long next; // then confined to the sender
 
@@ -171,16 +173,16 @@ final class ReplicaConnection implements AutoCloseable {
             if (hasProof) {
                 byte[] proof = new byte[TicketProof.BYTES];
                 received.get(proof);
-                gate.admit(link, ticket, proof);
+                mayStay = gate.admit(link, ticket, proof);
             } else {
-                gate.admit(link);
+                mayStay = gate.admit(link);
             }
             Tickets.Attached attached = tickets.redeem(ticket);
             isOurs = true;
             begin(attached.id(), attached.address(), attached.from());
         } else {
             received.getLong();
-            gate.admit(link);
+            mayStay = gate.admit(link);
             tickets.waive();
             begin(InSyncSet.UNKNOWN_ID, link.peer(), startForPeer(first));
         }
@@ -272,8 +274,11 @@ final class ReplicaConnection implements AutoCloseable {
 
     // ---- end
 
-    /** Closes the connection if nothing was heard from the replica for too long. */
-    void closeIfSilent() {
+    /** Closes the connection if the replica has lost its right, or has been silent for too long. */
+    void expire() {
+        if (!mayStay.getAsBoolean()) {
+            end("it has proven no secret, and its address is no longer admitted");
+        }
         // A slave of RocketMQ 4.x says nothing until its first heartbeat is due.
         Duration limit =
                 isOurs || (replica == null && wasHeard)

@@ -7,6 +7,7 @@ import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -29,23 +30,30 @@ final class ReplicaGate {
                         .toList();
     }
 
-    /** @throws IOException if neither the proof nor the address is good */
-    void admit(Link link, long ticket, byte[] proof) throws IOException {
-        if (!TicketProof.isValid(proof, ticket, secrets)) {
-            admitByAddress(link, "its innerClientAuthenticationCredentials are not ours");
-        }
+    /**
+     * Returns whether the replica may stay: an address loses its right when log-only mode ends, or
+     * when it is taken out of the access list.
+     *
+     * @throws IOException if neither the proof nor the address is good
+     */
+    BooleanSupplier admit(Link link, long ticket, byte[] proof) throws IOException {
+        return TicketProof.isValid(proof, ticket, secrets)
+                ? () -> true
+                : admitByAddress(link, "its innerClientAuthenticationCredentials are not ours");
     }
 
     /** For RocketMQ's slaves, earlier releases, and brokers without credentials. */
-    void admit(Link link) throws IOException {
-        admitByAddress(link, "it proves no secret");
+    BooleanSupplier admit(Link link) throws IOException {
+        return admitByAddress(link, "it proves no secret");
     }
 
-    private void admitByAddress(Link link, String why) throws IOException {
-        if (!guard.admitsServer(addressOf(link), "the log, on the replication port")) {
+    private BooleanSupplier admitByAddress(Link link, String why) throws IOException {
+        InetAddress address = addressOf(link);
+        if (!guard.admitsServer(address, "the log, on the replication port")) {
             String list = guard.config().isEnabled() ? "trustedServerAddresses" : "adminAddresses";
             throw new IOException(why + ", and its address is not among " + list);
         }
+        return () -> guard.stillAdmitsServer(address);
     }
 
     private static InetAddress addressOf(Link link) throws IOException {

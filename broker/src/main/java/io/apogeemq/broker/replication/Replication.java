@@ -193,7 +193,7 @@ public final class Replication implements AutoCloseable {
 
     /** Drops replicas that are silent or too far behind; to be called several times a second. */
     public void expire() {
-        connections.forEach(ReplicaConnection::closeIfSilent);
+        connections.forEach(ReplicaConnection::expire);
         inSync.expire();
         if (epoch > 0 && !store.hasUnconfirmedTail()) { // an elected master acknowledges alone, too
             store.replicaLog().knownConfirmed().advance(store.confirmed().value());

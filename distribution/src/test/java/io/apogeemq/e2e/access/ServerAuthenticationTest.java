@@ -83,6 +83,21 @@ class ServerAuthenticationTest {
         assertReplicates();
     }
 
+    @Test
+    void aSlaveWithoutCredentialsLosesTheLogWhenLogOnlyModeEnds() {
+        Settings logging = USERS.with("accessLogOnly", "true");
+        cluster.startNameServer(logging);
+        cluster.startBroker("master", logging.and(MASTER));
+        cluster.startBroker("slave", SLAVE);
+        assertReplicates();
+
+        mqadmin("updateBrokerConfig -k accessLogOnly -v false -b " + cluster.address("master"));
+
+        await(
+                "the slave is gone",
+                () -> admin.cluster().haStatus(cluster.address("master")).replicas().isEmpty());
+    }
+
     /** Each step is one rolling restart, so each server meets the others before and after it. */
     @Test
     void accessControlIsSwitchedOnAndTheSecretRotatedOneServerAtATime() {

@@ -169,7 +169,7 @@ public final class Guard implements AutoCloseable {
         if (permission.isRestricted() && isForwarded) {
             throw refusal(sender, code, "the gRPC gateway forwards no administration");
         }
-        if (sender.proof() == Proof.NOT_ASKED) {
+        if (sender.proof() == Proof.NOT_ASKED || sender.proof() == Proof.TOLERATED) {
             requireAdminAddress(sender, code, permission);
         }
         boolean isChange = permission.kind() == Kind.CHANGE;
@@ -185,13 +185,15 @@ public final class Guard implements AutoCloseable {
         AccessRules now = rules.get();
         String name = request.fields().stringOr(RequestSignature.ACCESS_KEY, "");
         Sender signer = name.isEmpty() ? null : authenticator.signer(request, name, from, now);
-        boolean isServer = signer != null && signer.proof() == Proof.SERVER;
-        if (!isServer
-                && permission.isForServers()
+        // A user stays who it is, also if its console runs beside a trusted server.
+        if (signer != null) {
+            return signer;
+        }
+        if (permission.isForServers()
                 && config.trustedServerAddresses().contains(from)) {
             return Sender.nameless(Proof.SERVER_ADDRESS, from, false);
         }
-        return signer != null ? signer : stranger(request.code(), name, from, false, now);
+        return stranger(request.code(), name, from, false, now);
     }
 
     /** Only a server is believed about its client, and none of its own rights pass to that client. */
@@ -233,7 +235,7 @@ public final class Guard implements AutoCloseable {
         if (refuses) {
             throw new RequestRefused(ResponseCode.NO_PERMISSION, NOT_AUTHENTICATED + why);
         }
-        return Sender.nameless(Proof.NOT_ASKED, from, isForwarded);
+        return Sender.nameless(Proof.TOLERATED, from, isForwarded);
     }
 
     /**
@@ -243,13 +245,10 @@ public final class Guard implements AutoCloseable {
      */
     public boolean admitsServer(InetAddress peer, String what) {
         IpAddress from = IpAddress.of(peer);
-        boolean isKnown =
-                config.trustedServerAddresses().contains(from)
-                        || rules().whiteAddresses().contains(from);
-        if (config.isEnabled() && isKnown) {
+        if (isKnownServer(from)) {
             return true;
         }
-        boolean isAdmitted = (!config.isEnabled() || isLogOnly()) && admins.contains(from);
+        boolean isAdmitted = isOpenTo(from);
         if (config.isEnabled() || !isAdmitted) {
             String key =
                     (config.isEnabled()
@@ -259,6 +258,22 @@ public final class Guard implements AutoCloseable {
             audit.refused(!isAdmitted, "", from, what, "the address is not among " + key);
         }
         return isAdmitted;
+    }
+
+    /** The same for a server that is connected already; logs nothing. */
+    public boolean stillAdmitsServer(InetAddress peer) {
+        IpAddress from = IpAddress.of(peer);
+        return isKnownServer(from) || isOpenTo(from);
+    }
+
+    private boolean isKnownServer(IpAddress from) {
+        return config.isEnabled()
+                && (config.trustedServerAddresses().contains(from)
+                        || rules().whiteAddresses().contains(from));
+    }
+
+    private boolean isOpenTo(IpAddress from) {
+        return (!config.isEnabled() || isLogOnly()) && admins.contains(from);
     }
 
     private void requireAdminAddress(Sender sender, int code, Permission permission) {

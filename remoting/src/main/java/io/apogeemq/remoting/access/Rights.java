@@ -267,6 +267,7 @@ public final class Rights {
         return switch (sender.proof()) {
             case NONE -> false;
             case NOT_ASKED, SERVER, SERVER_ADDRESS -> true;
+            case TOLERATED -> guard.isLogOnly();
             case USER, WHITE_ADDRESS -> guard.rules().whiteAddresses().contains(sender.address());
         };
     }

@@ -17,8 +17,10 @@ record Sender(Proof proof, String name, Secret secret, IpAddress address, boolea
     enum Proof {
         /** The request needs no right, and its sender has none. */
         NONE,
-        /** Nobody asks: access control is off, only logs, or has the request on its whitelist. */
+        /** Nobody asks: access control is off, or has the request on its whitelist. */
         NOT_ASKED,
+        /** It would be refused, but access control only logs. That holds until the mode ends. */
+        TOLERATED,
         /** It comes from one of {@code trustedServerAddresses}. */
         SERVER_ADDRESS,
         /** It comes from a white address of {@code plain_acl.yml}. */

@@ -238,6 +238,7 @@ class GuardTest {
 
         assertPasses(server.call(NONE, REGISTER_BROKER, ""));
         assertTrue(server.guard.admitsServer(InetAddress.getLoopbackAddress(), "replication"));
+        assertForbidden("to be a server", server.call(ALICE, REGISTER_BROKER, ""));
         assertStranger("not signed", server.call(NONE, SEND_MESSAGE, "orders"));
         assertStranger("not signed", server.call(NONE, DELETE_TOPIC_IN_BROKER, "orders"));
     }
@@ -287,6 +288,21 @@ class GuardTest {
                         .filter(line -> line.requireString("request").equals("SEND_MESSAGE"))
                         .map(line -> line.requireString("event") + " " + line.requireString("user"))
                         .toList());
+    }
+
+    @Test
+    void aStrangerKeepsNothingWhenLogOnlyModeEnds() {
+        start(ON);
+        server.isLogOnly = true;
+        assertPasses(server.call(NONE, PULL_MESSAGE, "wages"));
+        Rights kept = server.lastRights; // as by a waiting pull, or a member of a group
+        assertTrue(kept.mayJoin("billing") && kept.mayUse("wages", Rights.PUB));
+
+        server.isLogOnly = false;
+
+        assertTrue(kept.isRevoked());
+        assertFalse(kept.mayJoin("billing") || kept.mayUse("wages", Rights.PUB));
+        assertThrows(RequestRefused.class, () -> kept.requireConsuming("billing", "wages"));
     }
 
     @Test
