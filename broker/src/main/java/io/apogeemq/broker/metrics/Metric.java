@@ -88,6 +88,11 @@ enum Metric {
             COUNTER,
             "reason",
             "Sends that were refused, by response code."),
+    ACCESS_REFUSALS(
+            "apogee_access_refusals_total",
+            COUNTER,
+            "",
+            "Requests that access control has refused, or would have in log-only mode."),
 
     PERMISSION("rocketmq_broker_permission", GAUGE, "", "2: write, 4: read, 6: both."),
     TOPICS("rocketmq_topic_number", GAUGE, "", "Topics, including those of the system."),

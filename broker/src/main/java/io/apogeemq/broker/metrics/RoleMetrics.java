@@ -15,6 +15,7 @@ final class RoleMetrics {
         addReplication(sources.follower().status().status(), scrape);
         scrape.add(Metric.NAME_SERVERS, sources.registration().nameServers().registeredCount());
         scrape.add(Metric.FAILING_TASKS, host.store().failingTasks().problems().size());
+        scrape.add(Metric.ACCESS_REFUSALS, (double) host.guard().refusals());
         if (scrape.isOn(MetricsKeys.STATS)) {
             scrape.add(Metric.PERMISSION, host.live().brokerPermission());
             scrape.add(Metric.TOPICS, sources.topics().size());
