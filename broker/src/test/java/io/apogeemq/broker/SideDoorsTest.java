@@ -265,7 +265,9 @@ class SideDoorsTest {
                 new ConsumerSendMsgBackRequestHeader(
                         plant("%RETRY%CG", 0, "RETRY_TOPIC\1wages\2"), "CG", 0, "", "", false, 16);
         long givenUp = plant(TopicName.TRANSACTION_CHECK_EXHAUSTED, 0, own);
-        var resume = new ResumeCheckHalfMessageRequestHeader("", MessageId.text(new byte[4], 1, givenUp));
+        var resume =
+                new ResumeCheckHalfMessageRequestHeader(
+                        "", MessageId.text(new byte[4], 1, givenUp));
 
         assertEquals(
                 Collections.nCopies(4, SYSTEM_ERROR),
@@ -299,7 +301,8 @@ class SideDoorsTest {
         int propertyBytes = properties.length() + RecordLayout.RECORD_CRC_BYTES;
         int size = HEADER_BYTES + 1 + topic.length() + Short.BYTES + propertyBytes;
         ByteBuffer out = ByteBuffer.allocate(size).putInt(size).putInt(RecordLayout.MAGIC_V1);
-        out.putLong(RecordLayout.QUEUE_OFFSET, queueOffset).putLong(RecordLayout.PHYSICAL_OFFSET, at);
+        out.putLong(RecordLayout.QUEUE_OFFSET, queueOffset)
+                .putLong(RecordLayout.PHYSICAL_OFFSET, at);
         out.position(HEADER_BYTES).put((byte) topic.length()).put(topic.getBytes(UTF_8));
         out.putShort((short) propertyBytes).put(properties.getBytes(UTF_8));
         CRC32 crc = new CRC32();

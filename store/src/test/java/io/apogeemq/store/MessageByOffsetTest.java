@@ -52,7 +52,20 @@ class MessageByOffsetTest {
         AppendReceipt receipt = new AppendReceipt();
         store.append(
                 new AppendRequest(
-                        "t", 0, 0, 0, 1, StoreFixture.HOST, StoreFixture.HOST, 0, 0, body, Crc31.of(body), new byte[0], 0, 0),
+                        "t",
+                        0,
+                        0,
+                        0,
+                        1,
+                        StoreFixture.HOST,
+                        StoreFixture.HOST,
+                        0,
+                        0,
+                        body,
+                        Crc31.of(body),
+                        new byte[0],
+                        0,
+                        0),
                 receipt);
         return receipt.physicalOffset();
     }

@@ -182,7 +182,8 @@ public final class ClientRelay {
 
     private byte[] record(String msgId, Rights rights) {
         Optional<byte[]> found =
-                ViewMessageProcessor.forClients(store, MessageId.parse(msgId).physicalOffset(), rights);
+                ViewMessageProcessor.forClients(
+                        store, MessageId.parse(msgId).physicalOffset(), rights);
         if (found.isEmpty()) {
             throw new RequestRefused(
                     ResponseCode.SYSTEM_ERROR,

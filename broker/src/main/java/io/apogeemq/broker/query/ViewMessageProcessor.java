@@ -35,7 +35,8 @@ public final class ViewMessageProcessor {
      * A copy of the record at an offset, for whoever may read its topic. What no queue has, such as
      * the messages of a deleted topic, only super users find.
      */
-    public static Optional<byte[]> forClients(MessageReads store, long physicalOffset, Rights rights) {
+    public static Optional<byte[]> forClients(
+            MessageReads store, long physicalOffset, Rights rights) {
         Optional<MappedSlice> found =
                 rights.isSuperUser() ? store.record(physicalOffset) : store.message(physicalOffset);
         if (found.isEmpty()) {

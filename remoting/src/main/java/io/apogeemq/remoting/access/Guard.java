@@ -189,8 +189,7 @@ public final class Guard implements AutoCloseable {
         if (signer != null) {
             return signer;
         }
-        if (permission.isForServers()
-                && config.trustedServerAddresses().contains(from)) {
+        if (permission.isForServers() && config.trustedServerAddresses().contains(from)) {
             return Sender.nameless(Proof.SERVER_ADDRESS, from, false);
         }
         return stranger(request.code(), name, from, false, now);
