@@ -4,7 +4,14 @@ import globals from "globals";
 export default [
   js.configs.recommended,
   {
+    files: ["src/main/resources/**/*.js"],
     languageOptions: { globals: { ...globals.browser, htmx: "readonly", uPlot: "readonly" } },
+  },
+  {
+    files: ["src/test/peers/sdk-node/*.js"],
+    languageOptions: { globals: globals.nodeBuiltin },
+  },
+  {
     rules: {
       curly: "error",
       eqeqeq: "error",
