@@ -63,6 +63,10 @@ final class Lease {
         return endNanos - holder.clock().nanoTime();
     }
 
+    boolean isBeingExtended() {
+        return !newestReceipt().isDone();
+    }
+
     /** Fails if our broker has given the message out again. */
     CompletableFuture<Void> ack() {
         return end(

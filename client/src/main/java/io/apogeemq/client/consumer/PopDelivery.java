@@ -14,8 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +46,7 @@ final class PopDelivery {
     private final Registration renewals;
     private final LogThrottle failures;
     private final Set<Run> runs = ConcurrentHashMap.newKeySet();
-    private final Semaphore idle = new Semaphore(Integer.MAX_VALUE); // one is taken by each request
+    private final OpenRequests requests;
 
     private final Object roomLock = new Object();
     private int busy; // runs that need a thread, also those of pops under way; guarded by roomLock
@@ -67,6 +65,7 @@ final class PopDelivery {
         this.connections = member.connections();
         this.rates = member.queues()::rates;
         this.failures = new LogThrottle(LOG_INTERVAL, connections.clock());
+        this.requests = new OpenRequests(connections.requestTimeout());
         this.sources = new PopSources(member, style);
         long shorter =
                 Math.min(
@@ -99,14 +98,7 @@ final class PopDelivery {
         sources.close(); // also if the start has failed
         renewals.close();
         runs.forEach(Run::giveBack);
-        try {
-            long waitMillis = 2 * connections.requestTimeout().toMillis();
-            if (idle.tryAcquire(Integer.MAX_VALUE, waitMillis, TimeUnit.MILLISECONDS)) {
-                idle.release(Integer.MAX_VALUE);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        requests.await();
     }
 
     private void popAll() {
@@ -187,12 +179,9 @@ final class PopDelivery {
 
     /** Has {@link #close} wait for a request, and logs its failure. */
     private void track(CompletableFuture<Void> request) {
-        boolean isCounted = idle.tryAcquire();
+        requests.add(request);
         request.whenComplete(
                 (done, failure) -> {
-                    if (isCounted) {
-                        idle.release();
-                    }
                     long left = failure == null ? LogThrottle.SUPPRESSED : failures.pass();
                     if (left != LogThrottle.SUPPRESSED) {
                         log.warn(
@@ -344,7 +333,11 @@ final class PopDelivery {
                 return;
             }
             if (isBegun) {
-                open.forEach(lease -> track(lease.extend(invisible)));
+                for (Lease lease : open) {
+                    if (!lease.isBeingExtended()) { // they would pile up before its acknowledgement
+                        track(lease.extend(invisible));
+                    }
+                }
             } else {
                 giveBack();
             }

@@ -65,6 +65,7 @@ final class PopSource {
     private final FilterExpression filter;
     private final AtomicBoolean isWatched = new AtomicBoolean();
     private final AtomicBoolean isFailing = new AtomicBoolean();
+    private final AtomicBoolean wasRefused = new AtomicBoolean();
     private final AtomicInteger emptyPops = new AtomicInteger();
 
     /** Of an orderly pop without an answer. Repeating it unblocks the queues that it took. */
@@ -96,7 +97,8 @@ final class PopSource {
 
     /**
      * Takes the messages that are there. The result is empty if the broker is unavailable, and fails
-     * only with a {@link BrokerRefusedException} that waiting won't cure.
+     * only with a {@link BrokerRefusedException} that waiting won't cure: the second in a row, since
+     * a broker that has just given up the topic refuses, too.
      */
     CompletableFuture<List<Lease>> pop(int maxMessages) {
         String attempt = nextAttempt();
@@ -139,6 +141,7 @@ final class PopSource {
 
     private List<Lease> leases(RemotingCommand response, long endNanos) {
         List<PoppedMessage> popped = read(response);
+        wasRefused.set(false);
         if (isFailing.compareAndSet(true, false)) {
             log.info("pop succeeded again group={} source={}", shared.holder().group(), place);
         }
@@ -191,13 +194,20 @@ final class PopSource {
     private List<Lease> onPopFailed(Throwable failure, String attempt) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         lostAttempt.compareAndSet("", attempt);
-        onFailure(cause, cause instanceof BrokerRefusedException ? this::wake : this::watch);
+        onFailure(
+                cause, cause instanceof BrokerRefusedException ? this::wakeIfRouted : this::watch);
         if (cause instanceof BrokerRefusedException refusal
                 && refusal.category() == ErrorCategory.CALLER
-                && refusal.code() != ResponseCode.TOPIC_NOT_EXIST) {
+                && refusal.code() != ResponseCode.TOPIC_NOT_EXIST
+                && wasRefused.getAndSet(true)) {
             throw refusal;
         }
         return List.of();
+    }
+
+    /** A route without this source retires it. */
+    private void wakeIfRouted() {
+        shared.connections().routes().refresh(topic()).whenComplete((route, failure) -> wake());
     }
 
     /** After any answer a pop follows, which also finds the reason of a refusal. */

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
@@ -52,6 +53,8 @@ public final class SimpleConsumer implements AutoCloseable {
     private final ReceivedMessages received;
     private final GroupMember member;
     private final PopSources sources;
+    private final OpenRequests requests;
+    private volatile boolean isClosing;
 
     private SimpleConsumer(
             Builder from,
@@ -59,6 +62,7 @@ public final class SimpleConsumer implements AutoCloseable {
             ReceivedMessages received,
             ClientConnections connections) {
         this.received = received;
+        this.requests = new OpenRequests(connections.requestTimeout());
         this.member =
                 GroupMember.thatOnlyPops(
                         from.group,
@@ -90,7 +94,7 @@ public final class SimpleConsumer implements AutoCloseable {
      * waits for missing topics and servers. A broker that is asked has its request timeout to answer.
      *
      * @param maxMessages 1 to 32
-     * @throws BrokerRefusedException if a broker refuses the group or its filter
+     * @throws BrokerRefusedException if a broker keeps refusing the user, the group or its filter
      * @throws ClientClosedException if the consumer is closed
      */
     public List<LeasedMessage> receive(int maxMessages, Duration timeout)
@@ -106,7 +110,10 @@ public final class SimpleConsumer implements AutoCloseable {
             if (source.isEmpty()) {
                 break;
             }
-            leases = await(source.get().pop(maxMessages));
+            leases =
+                    await(
+                            requests.add(
+                                    source.get().pop(maxMessages).thenApply(this::unlessClosing)));
             left = timeoutNanos - (System.nanoTime() - began);
         } while (leases.isEmpty() && left > 0);
 
@@ -131,7 +138,7 @@ public final class SimpleConsumer implements AutoCloseable {
     /** As {@link #ack}, without waiting. The future completes on an io thread: don't block there. */
     public CompletableFuture<Void> ackAsync(LeasedMessage message) {
         requireOpen();
-        return message.lease().ack();
+        return requests.add(message.lease().ack());
     }
 
     /**
@@ -150,28 +157,44 @@ public final class SimpleConsumer implements AutoCloseable {
                 0,
                 PopStyle.MAX_INVISIBLE_TIME.toMillis());
         requireOpen();
-        return message.lease().extend(invisibleTime);
+        return requests.add(message.lease().extend(invisibleTime));
     }
 
     /**
-     * Leaves the group. A waiting receive returns no messages. What is not acknowledged comes again
-     * when its invisible time is over.
+     * Waits for acknowledgements and extensions under way, and leaves the group. A waiting receive
+     * returns no messages. What is not acknowledged comes again when its invisible time is over.
      */
     @Override
     public void close() {
+        isClosing = true;
         sources.close();
+        requests.await();
         member.close(Duration.ZERO);
     }
 
+    /** Nobody could acknowledge what arrives during the close. */
+    private List<Lease> unlessClosing(List<Lease> leases) {
+        if (!isClosing) {
+            return leases;
+        }
+        giveBack(leases);
+        return List.of();
+    }
+
+    private void giveBack(List<Lease> unseen) {
+        unseen.forEach(lease -> requests.add(lease.giveBack()));
+    }
+
     /** The pop has a timeout of its own. */
-    private static List<Lease> await(CompletableFuture<List<Lease>> pop)
-            throws InterruptedException {
+    private List<Lease> await(CompletableFuture<List<Lease>> pop) throws InterruptedException {
         try {
             return pop.get();
         } catch (ExecutionException e) {
-            throw (BrokerRefusedException) e.getCause();
+            throw e.getCause() instanceof RuntimeException known
+                    ? known
+                    : new CompletionException(e.getCause());
         } catch (InterruptedException e) {
-            pop.thenAccept(unseen -> unseen.forEach(Lease::giveBack));
+            requests.add(pop.thenAccept(this::giveBack));
             throw e;
         }
     }
@@ -237,7 +260,10 @@ public final class SimpleConsumer implements AutoCloseable {
             return this;
         }
 
-        /** Where a group starts in a queue that it has no progress in: at the end (default) or first. */
+        /**
+         * Where a group starts in a queue that it has no progress in: at the first message, or (default)
+         * at the end as it is at the group's first receive.
+         */
         public Builder consumeFrom(ConsumeFrom rule) {
             consumeFrom = requireNonNull(rule, "rule");
             return this;

@@ -67,6 +67,16 @@ final class PopCluster implements AutoCloseable {
         return name;
     }
 
+    /** Takes away the permissions, as the end of a move does. */
+    void closeQueuesOfSecondMaster(String topic) {
+        brokers.admin("updateTopic", "-b", addresses.get(1), "-t", topic, "-p", "0");
+        Deadline.await(
+                () ->
+                        admin.topics().findRoute(topic).orElseThrow().queueDatas().stream()
+                                .anyMatch(it -> it.perm() == 0),
+                () -> "the route of " + topic + " is unchanged");
+    }
+
     Set<String> send(String topic, int from, int to) {
         return OurClients.send(producer, topic, from, to).keySet();
     }

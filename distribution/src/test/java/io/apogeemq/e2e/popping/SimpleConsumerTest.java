@@ -143,6 +143,36 @@ class SimpleConsumerTest {
     }
 
     @Test
+    void closingWaitsForAcknowledgementsUnderWay() throws Exception {
+        String topic = cluster.topic("closing", 1, 1);
+        cluster.send(topic, 0, 1);
+        CompletableFuture<Void> ack;
+        try (SimpleConsumer consumer = cluster.simple(topic).build()) {
+            LeasedMessage leased = receive(consumer, 1).get(0);
+            for (int i = 0; i < 100; i++) { // each is a round trip before the acknowledgement
+                consumer.extendAsync(leased, Duration.ofHours(2));
+            }
+            ack = consumer.ackAsync(leased);
+        }
+
+        assertTrue(ack.isDone());
+        cluster.awaitNoLag(topic);
+    }
+
+    @Test
+    void aMasterThatHasGivenUpTheTopicIsNoError() throws Exception {
+        String topic = cluster.topic("moved", 2, 1);
+        try (SimpleConsumer consumer = cluster.simple(topic).build()) {
+            cluster.closeQueuesOfSecondMaster(topic); // the consumer still has the old route
+            cluster.send(topic, 0, 2);
+
+            assertEquals(List.of("k0"), keys(receive(consumer, 1)));
+            assertEquals(List.of("k1"), keys(receive(consumer, 1)));
+            assertEquals(List.of(), consumer.receive(1, BRIEFLY));
+        }
+    }
+
+    @Test
     void anOrderlyQueueWaitsForItsAcknowledgements() throws Exception {
         String topic = cluster.topic("ordered", 1, 1);
         cluster.send(topic, 0, 3);
