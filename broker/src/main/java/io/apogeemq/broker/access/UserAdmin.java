@@ -87,8 +87,14 @@ final class UserAdmin {
                 reply,
                 view -> {
                     StoredUser old = changes.existing(view, name);
-                    List<Secret> secrets =
-                            rotated(UserChanges.known(view, name), wanted.password());
+                    User user = UserChanges.known(view, name);
+                    if (wanted.password().isEmpty() && user.secrets().size() == 1) {
+                        return Change.none(
+                                "user '"
+                                        + name
+                                        + "' had only one password; if this broker has missed the rotation, that is the old one");
+                    }
+                    List<Secret> secrets = rotated(user, wanted.password());
                     return Change.to(old.withSealed(changes.seal(name, secrets)));
                 });
     }

@@ -4,9 +4,11 @@ import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.User;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
 import java.util.ArrayList;
@@ -179,7 +181,7 @@ final class UserChanges {
         return entries;
     }
 
-    /** A table that is full still takes what revokes rights: deletions, and a few more bytes for a disabled user. */
+    /** A table that is full still takes what revokes rights: deletions, and a new status, type or password. */
     private static void requireRoom(UserTable.Content table, List<StateEntry> entries) {
         long bytes = table.rows().values().stream().mapToLong(UserTable.Row::bytes).sum();
         for (StateEntry entry : entries) {
@@ -193,7 +195,7 @@ final class UserChanges {
                         ResponseCode.ILLEGAL_OPERATION,
                         "a broker has at most " + MAX_USERS + " users: delete some first");
             }
-            if (growth > Long.BYTES && bytes + growth > MAX_TABLE_BYTES) {
+            if (growth > 0 && bytes + growth > MAX_TABLE_BYTES && !keepsRules(row, entry)) {
                 throw new RequestRefused(
                         ResponseCode.ILLEGAL_OPERATION,
                         "users and rules take at most "
@@ -201,5 +203,10 @@ final class UserChanges {
                                 + " MiB: delete some, or cover many resources with a prefix like Topic:orders-*");
             }
         }
+    }
+
+    private static boolean keepsRules(Optional<UserTable.Row> row, StateEntry entry) {
+        List<Rule> rules = StoredUser.read(WireJson.object(entry.value())).rules();
+        return row.filter(it -> it.stored().rules().equals(rules)).isPresent();
     }
 }

@@ -5,6 +5,7 @@ import static io.apogeemq.remoting.code.RequestCode.AUTH_CREATE_USER;
 import static io.apogeemq.remoting.code.RequestCode.AUTH_DELETE_USER;
 import static io.apogeemq.remoting.code.RequestCode.AUTH_GET_ACL;
 import static io.apogeemq.remoting.code.RequestCode.AUTH_GET_USER;
+import static io.apogeemq.remoting.code.RequestCode.AUTH_LIST_ACL;
 import static io.apogeemq.remoting.code.RequestCode.AUTH_UPDATE_USER;
 import static io.apogeemq.remoting.code.RequestCode.DELETE_ACL_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.EXPORT_USER;
@@ -189,6 +190,38 @@ class UserRequestsTest {
                                 "{\"userStatus\":\"disable\"}")
                         .code());
         assertEquals(SUCCESS, change(AUTH_DELETE_USER, "u2", "", "").code());
+    }
+
+    @Test
+    void rulesFillTheTableOnlyAsFarAsOneAnswerListsThem() {
+        start(ON, INITIAL);
+        List<Rule> large =
+                IntStream.range(0, AclAdmin.MAX_RULES)
+                        .mapToObj(i -> Resource.parse("Topic:" + "t".repeat(250) + i))
+                        .map(topic -> Rule.allow(topic, Action.SUB))
+                        .toList();
+        int users = 0;
+        int code;
+        do {
+            String name = "u" + users++;
+            assertEquals(SUCCESS, change(AUTH_CREATE_USER, name, "other", "").code());
+            code = putAcl(name, json(AclInfo.of(name, large).toJson()));
+        } while (code == SUCCESS && users < 40);
+
+        assertEquals(ILLEGAL_OPERATION, code);
+        String last = "u" + (users - 1);
+        for (int from = 0, count = 512; count > 0; count /= 2) { // to the brim
+            var some = large.subList(from, Math.min(large.size(), from + count));
+            from += putAcl(last, json(AclInfo.of(last, some).toJson())) == SUCCESS ? count : 0;
+            from = Math.min(from, large.size() - 1);
+        }
+        broker.restart();
+        int listed = call(ROOT, AUTH_LIST_ACL, CommandHeader.EMPTY, "").body().length;
+        assertTrue(listed > 7 << 20 && listed <= UserChanges.MAX_TABLE_BYTES, "" + listed);
+        assertEquals(SUCCESS, change(AUTH_UPDATE_USER, "u0", "x".repeat(1024), "").code());
+        assertEquals(SUCCESS, change(AUTH_DELETE_USER, "u1", "", "").code());
+        var half = AclInfo.of("root", large.subList(0, 500));
+        assertEquals(SUCCESS, putAcl("root", json(half.toJson())));
     }
 
     @Test
