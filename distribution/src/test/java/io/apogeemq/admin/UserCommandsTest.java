@@ -79,6 +79,10 @@ class UserCommandsTest {
 
         broker.done("updateUser -u turning --finishRotation" + ALL);
         assertFalse(broker.canSend("turning", "first"));
+        assertTrue(
+                broker.run("updateUser -u turning --finishRotation" + ALL)
+                        .err()
+                        .contains("had only one password"));
 
         broker.done("updateUser -u turning --rotate -p third" + ALL);
         broker.done("updateUser -u turning -p fourth" + ALL);

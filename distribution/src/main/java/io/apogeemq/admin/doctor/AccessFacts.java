@@ -4,6 +4,7 @@ import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.remoting.protocol.guard.AccessMode;
 import io.apogeemq.remoting.protocol.guard.AccessState;
 import java.util.Optional;
 
@@ -11,6 +12,10 @@ import java.util.Optional;
 record AccessFacts(About about, Asked<AccessState> state) {
     boolean isBroker() {
         return !about.brokerName().isEmpty();
+    }
+
+    boolean isGuarded() {
+        return state.answer().filter(it -> it.mode() != AccessMode.OFF).isPresent();
     }
 
     /**

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
  * @param topics of each NameServer, if several answer
  * @param brokers sorted by name and id
  * @param access of all servers, brokers first
+ * @param users of the masters that have access control and tell them
  * @param closedClusters those in whose routes no master is writable
  */
 record ClusterFacts(
@@ -25,6 +26,7 @@ record ClusterFacts(
         Set<String> closedClusters,
         List<ControllerFacts> controllers,
         List<AccessFacts> access,
+        List<UnlikeUsers.Facts> users,
         long nowMillis) {
 
     /**

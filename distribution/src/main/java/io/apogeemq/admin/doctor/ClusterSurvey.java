@@ -5,6 +5,7 @@ import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Registry;
+import io.apogeemq.admin.user.BrokerUsers;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Inspections;
@@ -63,13 +64,15 @@ final class ClusterSurvey {
         }
         List<BrokerFacts> brokers = fanout.each(registry.brokers(), this::broker);
         List<ControllerFacts> controllers = controllers(brokers);
+        List<AccessFacts> access = access(registry, brokers, controllers);
         return new ClusterFacts(
                 registry,
                 topics,
                 brokers,
                 closedClusters(registry),
                 controllers,
-                access(registry, brokers, controllers),
+                access,
+                users(brokers, access),
                 clock.millis());
     }
 
@@ -86,6 +89,33 @@ final class ClusterSurvey {
                 it ->
                         new AccessFacts(
                                 it, servers.get(it).then(() -> inspections.access(it.address()))));
+    }
+
+    private List<UnlikeUsers.Facts> users(List<BrokerFacts> brokers, List<AccessFacts> access) {
+        Set<About> guarded =
+                access.stream()
+                        .filter(AccessFacts::isGuarded)
+                        .map(AccessFacts::about)
+                        .collect(Collectors.toSet());
+        List<BrokerNode> masters =
+                brokers.stream()
+                        .filter(it -> it.node().isMaster() && guarded.contains(it.about()))
+                        .map(BrokerFacts::node)
+                        .toList();
+        return masters.size() < 2
+                ? List.of()
+                : fanout.each(masters, it -> Asked.of(it.address(), () -> usersOf(it))).stream()
+                        .flatMap(it -> it.answer().flatMap(facts -> facts).stream())
+                        .toList();
+    }
+
+    /** Others than super users don't ask: each of their runs would leave a refusal in the audit log. */
+    private Optional<UnlikeUsers.Facts> usersOf(BrokerNode master) {
+        return inspections.identity(master.address()).isSuperUser()
+                ? Optional.of(
+                        new UnlikeUsers.Facts(
+                                master, BrokerUsers.ask(admin.users(), master.address())))
+                : Optional.empty();
     }
 
     /** Each broker has a topic with its own name. A healthy cluster costs one request. */

@@ -25,6 +25,7 @@ public final class Doctor {
                     new UnlikeSettings(),
                     new OpenAccess(),
                     new UnlikeAccess(),
+                    new UnlikeUsers(),
                     new ExpiringCertificates(),
                     new ClockSkew(),
                     new DiskSpace(),

@@ -1,6 +1,7 @@
 package io.apogeemq.admin.growth;
 
 import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.user.AccessGap;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Growth.Undelivered;
@@ -87,6 +88,20 @@ public final class Brokers {
                 throw new CommandFailed("broker '" + broker + "': " + e.remark());
             }
             throw e;
+        }
+    }
+
+    /** The warnings about clients of one broker that will use the others. */
+    List<String> accessGaps(String source, Collection<String> targets) {
+        try {
+            String from = admin.cluster().master(source).address();
+            return targets.stream()
+                    .filter(target -> !target.equals(source))
+                    .map(target -> admin.cluster().master(target).address())
+                    .flatMap(to -> AccessGap.between(admin, from, to).stream())
+                    .toList();
+        } catch (ClientException e) {
+            return List.of(); // the steps wait for a master
         }
     }
 

@@ -1,6 +1,7 @@
 package io.apogeemq.admin.growth;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.error.ClientException;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicName;
@@ -59,6 +60,21 @@ final class Drain implements Operation {
                         "keys move to other queues, so their order is lost",
                         "consumed messages are not kept (see topicMove)",
                         "broadcasting consumers are not waited for"));
+    }
+
+    @Override
+    public List<String> accessGaps() {
+        // Producers turn to every broker that shares a topic with it.
+        Set<String> others = new TreeSet<>(Set.of(target));
+        List<BrokerNode> masters = brokers.admin().cluster().masters();
+        for (BrokerNode own : masters) {
+            if (own.brokerName().equals(drained)) {
+                masters.stream()
+                        .filter(it -> it.cluster().equals(own.cluster()))
+                        .forEach(it -> others.add(it.brokerName()));
+            }
+        }
+        return brokers.accessGaps(drained, others);
     }
 
     private List<Step> steps() {

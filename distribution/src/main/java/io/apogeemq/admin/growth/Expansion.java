@@ -89,6 +89,21 @@ final class Expansion implements Operation {
                                 "a backlog stays in its queues (see topicDivert)"));
     }
 
+    @Override
+    public List<String> accessGaps() {
+        List<String> added =
+                changes.keySet().stream()
+                        .filter(it -> changes.get(it).before().writable() == 0)
+                        .toList();
+        return added.isEmpty()
+                ? List.of()
+                : brokers.namesInRoute(topic).stream()
+                        .filter(it -> !added.contains(it))
+                        .limit(1)
+                        .flatMap(source -> brokers.accessGaps(source, added).stream())
+                        .toList();
+    }
+
     private List<Step> steps() {
         String wait = "wait " + session.routeWaitWords() + " for routes, then ";
         if (!keepsOrder) {

@@ -98,6 +98,11 @@ final class Move implements Operation {
                         "messages get new offsets and store times; offsets that clients keep themselves, as in broadcasting, are not translated"));
     }
 
+    @Override
+    public List<String> accessGaps() {
+        return brokers.accessGaps(source, List.of(target));
+    }
+
     private List<Step> steps() {
         return List.of(
                 new Step(

@@ -1,5 +1,7 @@
 package io.apogeemq.admin.growth;
 
+import java.util.List;
+
 /** A change in recorded steps. All that it must remember is in its {@link RecordedPlan}. */
 interface Operation {
 
@@ -7,6 +9,9 @@ interface Operation {
     record Outcome(String state, String summary) {}
 
     Plan describe();
+
+    /** What access control does to clients that this leads to another broker. */
+    List<String> accessGaps();
 
     /** What the next step waits for now. */
     Remaining waitingFor();

@@ -4,6 +4,7 @@ import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What a command is going to do, in words for the operator.
@@ -16,6 +17,11 @@ public record Plan(String goal, List<String> steps, List<String> effects) implem
     public Plan {
         steps = List.copyOf(steps);
         effects = List.copyOf(effects);
+    }
+
+    /** With more effects, which come first. */
+    Plan warningOf(List<String> warnings) {
+        return new Plan(goal, steps, Stream.concat(warnings.stream(), effects.stream()).toList());
     }
 
     List<String> lines() {

@@ -58,7 +58,7 @@ record PlanCommand(Session session, String name, String topic, String goal) {
             end(operation.stop());
             return;
         }
-        Plan plan = operation.describe();
+        Plan plan = operation.describe().warningOf(operation.accessGaps());
         report.show(plan);
         if (mode == Mode.STATUS) {
             showStatus(recorded.plan(), plan.steps(), operation.waitingFor());

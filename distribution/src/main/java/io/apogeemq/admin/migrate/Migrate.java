@@ -6,6 +6,7 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.user.AccessGap;
 import io.apogeemq.broker.config.BrokerConfigKeys.BrokerRole;
 import java.time.Duration;
 import java.util.List;
@@ -62,13 +63,17 @@ public final class Migrate {
             throw new UsageProblem("--from and --to name the same broker");
         }
         int seconds = arguments.intOr("timeout", DEFAULT_TIMEOUT_SECONDS, 0, Integer.MAX_VALUE);
+        var progress = new Progress(call, Duration.ofSeconds(seconds));
         Migration migration =
                 new Migration(
                         from,
                         to,
                         arguments.text("role").map(Migrate::role),
                         new SettingsCheck(arguments.text("accept").orElse("")),
-                        new Progress(call, Duration.ofSeconds(seconds)));
+                        progress);
+        if (!arguments.has("abort") && !arguments.has("logEnd")) {
+            AccessGap.between(call.admin(), from.address(), to.address()).ifPresent(progress::warn);
+        }
         if (arguments.has("dryRun")) {
             migration.dryRun();
             answer(call, "ready", from, to + " can take over. Nothing was changed.");

@@ -13,10 +13,12 @@ import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.protocol.user.AclInfo;
 import io.apogeemq.remoting.protocol.user.UserInfo;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Shows users and their rules. Brokers that agree share a table; a difference between them is reported. */
@@ -165,12 +167,40 @@ public final class ShowUsers {
                                                                         + " success."));
                                     }
                                 }));
-        if (agreeing.size() > 1) {
+        if (agreeing.keySet().stream().map(ShowUsers::essence).distinct().count() > 1) {
             call.warn(
                     "the brokers differ; 'mqadmin copyUser' and 'mqadmin copyAcl' copy from one to another");
         }
         targets.requireAll();
         return agreeing.keySet().stream().anyMatch(rows -> !rows.isEmpty());
+    }
+
+    /** Where a broker has a user from, and the order of rules, change nothing for a client. */
+    private static Set<List<?>> essence(List<? extends JsonBody> rows) {
+        Set<List<?>> facts = new HashSet<>();
+        for (JsonBody row : rows) {
+            if (row instanceof UserInfo it) {
+                facts.add(
+                        List.of(
+                                it.username(),
+                                it.userType(),
+                                it.userStatus(),
+                                it.isRotating(),
+                                it.isLocked()));
+            } else if (row instanceof AclInfo acl) {
+                for (AclInfo.Policy policy : acl.policies()) {
+                    policy.entries()
+                            .forEach(
+                                    it ->
+                                            facts.add(
+                                                    List.of(
+                                                            acl.subject(),
+                                                            policy.policyType(),
+                                                            it)));
+                }
+            }
+        }
+        return facts;
     }
 
     private static TextTable userTable(List<UserInfo> users) {

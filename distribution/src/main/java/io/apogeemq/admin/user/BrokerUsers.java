@@ -1,0 +1,58 @@
+package io.apogeemq.admin.user;
+
+import io.apogeemq.client.admin.Users;
+import io.apogeemq.common.access.Rule;
+import io.apogeemq.common.access.UserType;
+import io.apogeemq.remoting.protocol.user.UserInfo;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Who can sign in at one broker, and with which rights. No broker tells passwords, so they are not compared. Immutable. */
+public final class BrokerUsers {
+    private record Rights(boolean isSuper, Set<Rule> rules) {}
+
+    private final Map<String, Rights> byName;
+
+    private BrokerUsers(Map<String, Rights> byName) {
+        this.byName = byName;
+    }
+
+    /** Only a super user may ask. */
+    public static BrokerUsers ask(Users users, String address) {
+        Map<String, Set<Rule>> rules = new HashMap<>();
+        users.acls(address, "", "")
+                .forEach(acl -> rules.put(acl.username(), Set.copyOf(acl.rules())));
+        Map<String, Rights> byName = new HashMap<>();
+        for (UserInfo user : users.list(address, "")) {
+            if (!user.isLocked() && !user.userStatus().equalsIgnoreCase(UserInfo.DISABLED)) {
+                boolean isSuper = user.userType().equalsIgnoreCase(UserType.SUPER.toString());
+                Set<Rule> own = isSuper ? Set.of() : rules.getOrDefault(user.username(), Set.of());
+                byName.put(user.username(), new Rights(isSuper, own));
+            }
+        }
+        return new BrokerUsers(byName);
+    }
+
+    public int count() {
+        return byName.size();
+    }
+
+    /** The sorted names of those whom only one of the two brokers lets in, or who have other rights there. */
+    public List<String> unlike(BrokerUsers other) {
+        return Stream.concat(notAlikeIn(other).stream(), other.notAlikeIn(this).stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** The same without the users that only the other has. */
+    List<String> notAlikeIn(BrokerUsers other) {
+        return byName.keySet().stream()
+                .filter(name -> !byName.get(name).equals(other.byName.get(name)))
+                .sorted()
+                .toList();
+    }
+}
