@@ -172,6 +172,7 @@ class UserCommandsTest {
                     createUser -u x --passwordFile /no/such/file                 ; there is no file
                     createUser -u x -p y -t Boss                                 ; Super, Normal
                     updateUser -u x                                              ; nothing to change
+                    updateUser -u x -p ******                                    ; give the real one
                     updateUser -u x --rotate                                     ; needs the new password
                     createAcl -s x -r * -a Pub -d Allow                          ; like User:alice
                     createAcl -s User:x -r orders -a Pub -d Allow                ; like Topic:orders

@@ -28,10 +28,16 @@ final class PasswordOptions {
     }
 
     static Optional<Secret> read(Invocation call) {
-        if (call.arguments().has("password")) {
-            return Optional.of(UserOptions.required(call, "password", Secret::of));
+        Optional<Secret> password =
+                UserOptions.optional(call, "password", Secret::of)
+                        .or(
+                                () ->
+                                        UserOptions.optional(
+                                                call, "passwordFile", PasswordOptions::fromFile));
+        if (password.equals(Optional.of(Secret.of(Secret.MASK)))) { // a broker reads it as "no change"
+            throw new UsageProblem(Secret.MASK + " only stands for a password: give the real one");
         }
-        return UserOptions.optional(call, "passwordFile", PasswordOptions::fromFile);
+        return password;
     }
 
     private static Secret fromFile(String name) {
