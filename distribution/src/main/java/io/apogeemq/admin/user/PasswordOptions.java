@@ -34,7 +34,8 @@ final class PasswordOptions {
                                 () ->
                                         UserOptions.optional(
                                                 call, "passwordFile", PasswordOptions::fromFile));
-        if (password.equals(Optional.of(Secret.of(Secret.MASK)))) { // a broker reads it as "no change"
+        if (password.equals(
+                Optional.of(Secret.of(Secret.MASK)))) { // a broker reads it as "no change"
             throw new UsageProblem(Secret.MASK + " only stands for a password: give the real one");
         }
         return password;
