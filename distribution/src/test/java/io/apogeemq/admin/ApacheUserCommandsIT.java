@@ -26,7 +26,7 @@ class ApacheUserCommandsIT {
         Files.createDirectories(FOLDER);
         Files.writeString(ACL_FILE, "accounts: []");
         broker = new GuardedBroker(FOLDER, "aclEnable=true", "plainAclFile=" + ACL_FILE);
-        broker.done("updateTopic -t orders -c DefaultCluster");
+        broker.createOrders();
     }
 
     @AfterAll

@@ -83,6 +83,13 @@ final class GuardedBroker implements AutoCloseable {
         return run.out().replaceAll(" +", " ");
     }
 
+    /** Creates the topic "orders", and waits for its route. */
+    void createOrders() {
+        done("updateTopic -t orders -c DefaultCluster");
+        Deadline.await(
+                () -> run("topicRoute -t orders").exitCode() == 0, () -> "no route of orders");
+    }
+
     /** Whether this user can send to the topic "orders". */
     boolean canSend(String user, String secret) {
         return runAs(user, secret, "sendMessage -t orders -p hello").exitCode() == 0;

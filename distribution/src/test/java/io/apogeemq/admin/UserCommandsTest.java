@@ -24,7 +24,7 @@ class UserCommandsTest {
     @BeforeAll
     static void start() {
         broker = new GuardedBroker(home.resolve("a"));
-        broker.done("updateTopic -t orders" + ALL);
+        broker.createOrders();
     }
 
     @AfterAll
@@ -151,7 +151,7 @@ class UserCommandsTest {
             String forth = " -f " + broker.address() + " -t " + fresh.address();
             broker.done("copyUser" + forth);
             broker.done("copyAcl" + forth);
-            fresh.done("updateTopic -t orders" + ALL);
+            fresh.createOrders();
 
             assertTrue(fresh.canSend("moving", "hush-moving"));
             CommandLineRun back =
