@@ -17,7 +17,7 @@ services:
       - brokerIP1=${MQ_HOST:-127.0.0.1}
     environment:
       NAMESRV_ADDR: 127.0.0.1:9876
-    # There is no access control, so the ports are published on loopback only.
+    # Access control is off, so the ports are published on loopback only.
     ports:
       - 127.0.0.1:9876:9876
       - 127.0.0.1:10909:10909
