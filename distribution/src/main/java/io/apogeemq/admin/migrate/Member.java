@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** One of the two brokers of a migration, ours or Apache's. Every method asks the broker. */
 record Member(Cluster cluster, String address) {
@@ -62,6 +63,14 @@ record Member(Cluster cluster, String address) {
     /** Whether it has ever stored a message with a delivery time. */
     boolean hasTimers() {
         return contents().nextOffset(TopicName.TIMER_WHEEL, 0) > 0;
+    }
+
+    /** Whether Apache's broker has ever leased a message: the end of each lease passes a revive queue. */
+    boolean hasPopped() {
+        Map<String, String> settings = settings();
+        String topic = TopicName.REVIVE_LOG_PREFIX + settings.get("brokerClusterName");
+        return IntStream.range(0, Integer.parseInt(settings.getOrDefault("reviveQueueNum", "0")))
+                .anyMatch(queueId -> contents().nextOffset(topic, queueId) > 0);
     }
 
     long logStart() {

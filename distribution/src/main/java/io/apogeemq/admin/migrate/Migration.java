@@ -132,6 +132,13 @@ final class Migration {
         requireSame("mappedFileSizeCommitLog", from.logFileBytes() == to.logFileBytes(), master);
         requireSame("messageDelayLevel", from.delayLevels().equals(to.delayLevels()), master);
         settings.run(master, slave, progress);
+        if (from.isApache() && !to.isApache() && from.hasPopped()) {
+            progress.warn(
+                    "groups have popped from "
+                            + from
+                            + ", and messages that they have not acknowledged would not come again:"
+                            + " stop them, and wait until their invisible times are over. Afterwards repeat their setConsumeMode");
+        }
         requireTimersDeliverable();
         require(
                 !from.isApache()
