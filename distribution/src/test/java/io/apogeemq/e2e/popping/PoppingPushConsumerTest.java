@@ -182,8 +182,9 @@ class PoppingPushConsumerTest {
                         .retryLevel(1)
                         .listener(hanging(received)));
 
-        awaitSize(received, 2);
-        assertEquals(1, received.messages().get(1).reconsumeTimes());
+        Deadline.await(
+                () -> received.messages().stream().anyMatch(it -> it.reconsumeTimes() == 1),
+                () -> "only " + received.messages());
     }
 
     @Test
