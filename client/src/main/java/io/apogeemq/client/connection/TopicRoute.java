@@ -53,7 +53,7 @@ public final class TopicRoute {
         this.publishQueues =
                 data.orderTopicConf().isEmpty()
                         ? writeQueues(topic, sorted, brokers)
-                        : orderedQueues(topic, data.orderTopicConf());
+                        : orderedQueues(topic, data);
         this.publishBrokers =
                 (int) publishQueues.stream().map(MessageQueue::brokerName).distinct().count();
         this.subscribeQueues = readQueues(topic, sorted, brokers);
@@ -194,28 +194,10 @@ public final class TopicRoute {
         return List.copyOf(queues);
     }
 
-    /** {@code broker:queues;broker:queues}; skips invalid entries. */
-    private static List<MessageQueue> orderedQueues(String topic, String orderTopicConf) {
+    private static List<MessageQueue> orderedQueues(String topic, TopicRouteData data) {
         List<MessageQueue> queues = new ArrayList<>();
-        for (String entry : orderTopicConf.split(";", -1)) {
-            int colon = entry.lastIndexOf(':');
-            if (colon > 0) {
-                addQueues(
-                        queues,
-                        topic,
-                        entry.substring(0, colon).trim(),
-                        countOrZero(entry.substring(colon + 1)));
-            }
-        }
+        data.fixedQueues().forEach((broker, count) -> addQueues(queues, topic, broker, count));
         return List.copyOf(queues);
-    }
-
-    private static int countOrZero(String text) {
-        try {
-            return Integer.parseInt(text.trim());
-        } catch (NumberFormatException e) {
-            return 0; // a typo only hides this broker, not the whole topic
-        }
     }
 
     private static void addQueues(

@@ -6,6 +6,7 @@ import io.apogeemq.grpc.cluster.Route.Holder;
 import io.apogeemq.grpc.status.Refusal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -27,10 +28,9 @@ public interface Destination {
      */
     static Destination masterOf(String brokerName, Code ifUnknown) {
         return (route, isSuspect) -> {
-            for (Holder holder : route.holders()) {
-                if (holder.name().equals(brokerName)) {
-                    return target(holder, Target.NO_QUEUE);
-                }
+            Optional<Holder> holder = route.holderNamed(brokerName);
+            if (holder.isPresent()) {
+                return target(holder.get(), Target.NO_QUEUE);
             }
             throw new Refusal(
                     ifUnknown,
@@ -77,11 +77,28 @@ public interface Destination {
 
     /** The queue that Apache's proxy chooses for a message group, whether or not its master is up. */
     static Destination queueOf(String messageGroup) {
+        int hash = messageGroup.hashCode();
         return (route, isSuspect) ->
-                queue(
-                        route,
-                        any -> true,
-                        Hashing.consistentHash(messageGroup.hashCode(), requireWriteQueues(route)));
+                route.fixedQueues().isEmpty()
+                        ? queue(route, any -> true, Hashing.consistentHash(hash, requireWriteQueues(route)))
+                        : fixedQueue(route, hash);
+    }
+
+    /** Empty for as long as its broker is away, so that no group ever moves. */
+    private static Optional<Target> fixedQueue(Route route, int hash) {
+        int queues = 0;
+        for (int count : route.fixedQueues().values()) {
+            queues += count;
+        }
+        int left = Hashing.consistentHash(hash, queues);
+        for (Map.Entry<String, Integer> broker : route.fixedQueues().entrySet()) {
+            if (left < broker.getValue()) {
+                int queueId = left;
+                return route.holderNamed(broker.getKey()).flatMap(it -> target(it, queueId));
+            }
+            left -= broker.getValue();
+        }
+        throw new IllegalStateException("the hash is below the sum");
     }
 
     private static int requireWriteQueues(Route route) {

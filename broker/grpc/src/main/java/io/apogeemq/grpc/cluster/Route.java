@@ -5,19 +5,25 @@ import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The brokers of a topic, sorted by name. Empty if no name server knows the topic.
  *
  * <p>A broker that the name servers no longer list stays for {@link #GRACE}: it is probably
  * restarting, and its message groups must not move to other queues meanwhile.
+ *
+ * @param fixedQueues the numbers of queues for message groups by broker, whichever brokers are there; empty
+ *     unless the topic has an {@code orderTopicConf}
  */
-public record Route(String topic, List<Holder> holders) {
+public record Route(String topic, List<Holder> holders, SortedMap<String, Integer> fixedQueues) {
     static final Duration GRACE = Duration.ofMinutes(2);
 
     /**
@@ -50,12 +56,21 @@ public record Route(String topic, List<Holder> holders) {
         holders = holders.stream().sorted(Comparator.comparing(Holder::name)).toList();
     }
 
-    static Route absent(String topic) {
-        return new Route(topic, List.of());
+    public static Route absent(String topic) {
+        return new Route(topic, List.of(), Collections.emptySortedMap());
     }
 
     public boolean isAbsent() {
         return holders.isEmpty();
+    }
+
+    Optional<Holder> holderNamed(String brokerName) {
+        for (Holder holder : holders) {
+            if (holder.name().equals(brokerName)) {
+                return Optional.of(holder);
+            }
+        }
+        return Optional.empty();
     }
 
     /** What SDKs are told. They keep it for 30 s and can't use an empty route, so a failover is hidden. */
@@ -80,7 +95,10 @@ public record Route(String topic, List<Holder> holders) {
                 byName.put(queues.brokerName(), holder(group, queues, nowNanos));
             }
         }
-        return new Route(topic, List.copyOf(byName.values()));
+        return new Route(
+                topic,
+                List.copyOf(byName.values()),
+                groups.isEmpty() ? fixedQueues : new TreeMap<>(listed.fixedQueues()));
     }
 
     private static Holder holder(BrokerData group, QueueData queues, long nowNanos) {
@@ -100,6 +118,6 @@ public record Route(String topic, List<Holder> holders) {
                 topic,
                 holders.stream()
                         .filter(it -> it.isListed() || !it.name().equals(brokerName))
-                        .toList());
+                        .toList(), fixedQueues);
     }
 }

@@ -82,7 +82,7 @@ public final class Registration {
                                 topic ->
                                         call.route(topic)
                                                 .exceptionally(
-                                                        silent -> new Route(topic, List.of())))
+                                                        silent -> Route.absent(topic)))
                         .toList();
         return Futures.all(routes)
                 .thenCompose(found -> Futures.all(beats(brief, found, produced, consumer)))

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 class DestinationTest {
     private static final Predicate<String> NO_SUSPECT = address -> false;
+    private static final String WAITS = "waits";
     private static final long GRACE = Route.GRACE.toNanos();
 
     private final Route both = Route.absent("T").updated(listing("b", "a"), 0);
@@ -50,6 +51,27 @@ class DestinationTest {
         assertEquals(
                 Set.of("b/0", "b/1"),
                 Set.copyOf(ofGroups(both.updated(listing("b"), 1).withoutUnlisted("a"))));
+    }
+
+    @Test
+    void messageGroupsOfFixedQueuesNeverMove() {
+        List<String> before = ofGroups(both);
+        List<String> withoutA =
+                before.stream().map(it -> it.startsWith("a/") ? WAITS : it).toList();
+        Route whole = Route.absent("T").updated(fixed(listing("a", "b")), 0);
+
+        assertEquals(before, ofGroups(whole));
+        assertEquals(before, ofGroups(whole.updated(fixed(listing("a", "b", "c")), 1)));
+        assertEquals(withoutA, ofGroups(whole.updated(fixed(listing("b")), GRACE)));
+        assertEquals(withoutA, ofGroups(Route.absent("T").updated(fixed(listing("b")), 0)));
+        assertEquals(
+                withoutA,
+                ofGroups(whole.updated(fixed(listing("b")), GRACE).updated(listing(), GRACE + 1)));
+    }
+
+    private static TopicRouteData fixed(TopicRouteData listed) {
+        return new TopicRouteData(
+                "b:2; a:2;typo:x;none:-1", listed.queueDatas(), listed.brokerDatas(), Map.of(), Map.of());
     }
 
     @Test
@@ -98,7 +120,7 @@ class DestinationTest {
     }
 
     private static String text(Optional<Target> target) {
-        return target.map(it -> it.brokerName() + '/' + it.queueId()).orElseThrow();
+        return target.map(it -> it.brokerName() + '/' + it.queueId()).orElse(WAITS);
     }
 
     private static TopicRouteData listing(String... brokers) {

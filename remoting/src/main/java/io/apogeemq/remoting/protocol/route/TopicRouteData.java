@@ -4,6 +4,7 @@ import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +24,8 @@ public record TopicRouteData(
         Map<String, List<String>> filterServerTable, // by broker address
         Map<String, TopicQueueMapping> topicQueueMappingByBroker) // static topics only
         implements JsonBody {
+
+    private static final int MAX_FIXED_QUEUES = 65_536;
 
     public TopicRouteData {
         Objects.requireNonNull(orderTopicConf, "orderTopicConf");
@@ -53,6 +56,27 @@ public record TopicRouteData(
                         .toMap(
                                 key -> key.asString(),
                                 value -> TopicQueueMapping.read(value.asObject())));
+    }
+
+    /** The numbers of queues in {@code orderTopicConf}, by broker and in its order. Skips invalid entries. */
+    public Map<String, Integer> fixedQueues() {
+        Map<String, Integer> queues = new LinkedHashMap<>();
+        for (String entry : orderTopicConf.split(";", -1)) {
+            int colon = entry.lastIndexOf(':');
+            int count = colon > 0 ? countOrZero(entry.substring(colon + 1)) : 0;
+            if (count > 0) {
+                queues.put(entry.substring(0, colon).trim(), Math.min(count, MAX_FIXED_QUEUES));
+            }
+        }
+        return queues;
+    }
+
+    private static int countOrZero(String text) {
+        try {
+            return Integer.parseInt(text.trim());
+        } catch (NumberFormatException e) {
+            return 0; // a typo only hides this broker, not the whole topic
+        }
     }
 
     /** The old form with unquoted broker ids, for clients below version 401. */
