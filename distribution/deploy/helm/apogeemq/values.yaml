@@ -29,6 +29,8 @@ namesrv:
 # Three pods for each name: a master and two slaves.
 broker:
   names: [broker-a]
+  # Serves RocketMQ 5's SDKs on port 8081, behind a Service RELEASE-NAME-grpc for each name.
+  grpc: false
   settings:
     brokerClusterName: DefaultCluster
     # No message is accepted that only one pod would have.

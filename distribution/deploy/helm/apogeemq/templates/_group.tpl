@@ -12,7 +12,7 @@ Three pods of one kind, with their settings, names and disruption budget. Takes 
   values    .Values.namesrv or .Values.broker
   settings  what the chart sets; it wins over values.settings
   program   the script to run, and podSetting, its one setting that differs between pods
-  ports     numbers by name; "http" serves the probes
+  ports     numbers by name; "http" serves the probes, and "grpc" gets a Service of the ready pods
 */}}
 {{- define "apogeemq.group" -}}
 {{- $all := .root.Values -}}
@@ -42,6 +42,18 @@ spec:
     {{- range $port, $number := .ports }}
     - {name: {{ $port }}, port: {{ $number }}}
     {{- end }}
+{{- with .ports.grpc }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-grpc
+  labels: {{- $labels | nindent 4 }}
+spec:
+  selector: {{- $labels | nindent 4 }}
+  ports:
+    - {name: grpc, port: {{ . }}}
+{{- end }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

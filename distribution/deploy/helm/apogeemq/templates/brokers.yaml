@@ -2,17 +2,19 @@
 {{- if or (eq . "namesrv") (not (regexMatch "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$" .)) }}
 {{- fail (printf "broker name '%s' can't name its pods: use a-z, 0-9 and '-', and not 'namesrv'" .) }}
 {{- end }}
+{{- $grpc := $.Values.broker.grpc | default false }}
 ---
 {{ include "apogeemq.group" (dict
   "root" $
   "name" .
   "values" $.Values.broker
-  "settings" (dict
+  "settings" (merge (ternary (dict "grpcServerPort" "8081") dict $grpc) (dict
     "brokerName" .
     "namesrvAddr" (include "apogeemq.addresses" (list $ 9876))
     "enableControllerMode" "true"
-    "controllerAddr" (include "apogeemq.addresses" (list $ 9878)))
+    "controllerAddr" (include "apogeemq.addresses" (list $ 9878))))
   "program" "mqbroker"
   "podSetting" "brokerIP1=$(POD_IP)"
-  "ports" (dict "vip" 10909 "broker" 10911 "replication" 10912 "http" 5557)) }}
+  "ports" (merge (ternary (dict "grpc" 8081) dict $grpc)
+    (dict "vip" 10909 "broker" 10911 "replication" 10912 "http" 5557))) }}
 {{- end }}

@@ -2,6 +2,7 @@ package io.apogeemq.e2e.deploy;
 
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -75,6 +76,17 @@ class HelmChartIT {
                                     "minInSyncReplicas=2")),
                     lines::toString);
         }
+    }
+
+    @Test
+    void putsTheGatewaysOfReadyPodsBehindAService() {
+        List<Node> objects = render("--set=broker.grpc=true");
+
+        Node service = find(objects, "Service", "broker-a-grpc").at("spec");
+        assertEquals("8081", service.at("ports").named("grpc").text("port"));
+        assertEquals(find(objects, "Service", "broker-a").at("spec", "selector"), service.at("selector"));
+        assertFalse(service.has("publishNotReadyAddresses"));
+        assertTrue(find(objects, "ConfigMap", "broker-a").text("data", "server.conf").contains("grpcServerPort=8081"));
     }
 
     @Test
