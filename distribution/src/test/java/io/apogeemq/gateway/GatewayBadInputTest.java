@@ -174,6 +174,7 @@ class GatewayBadInputTest {
                 Producer.builder()
                         .group("P")
                         .nameServers(cluster.servers.nameServers())
+.sendTimeout(Deadline.LONG)
                         .compression(CompressionType.ZSTD)
                         .maxMessageSize(32 * MIB)
                         .build()) {

@@ -113,7 +113,7 @@ final class SendScenarios {
                     producer.recallMessage(app.topic(), sent.getRecallHandle()).getMessageId(),
                     "id of the recalled message");
             return true;
-        } catch (ClientException e) {
+        } catch (ClientException | RuntimeException e) { // a send that was due has no handle
             if (System.currentTimeMillis() < due - delayMillis / 2) {
                 throw e;
             }
