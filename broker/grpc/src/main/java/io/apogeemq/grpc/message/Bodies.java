@@ -1,7 +1,6 @@
 package io.apogeemq.grpc.message;
 
 import apache.rocketmq.v2.Code;
-import com.github.luben.zstd.ZstdException;
 import com.github.luben.zstd.ZstdInputStream;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -12,7 +11,6 @@ import java.io.InputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.InflaterInputStream;
-import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4FrameInputStream;
 
 /**
@@ -60,7 +58,9 @@ public final class Bodies {
                 in.readNBytes(plain, 0, plain.length);
             }
             return UnsafeByteOperations.unsafeWrap(plain);
-        } catch (IOException | ZstdException | LZ4Exception | IllegalArgumentException e) {
+        } catch (Refusal e) {
+            throw e;
+        } catch (IOException | RuntimeException e) { // the libraries throw many kinds
             throw damaged(e);
         }
     }

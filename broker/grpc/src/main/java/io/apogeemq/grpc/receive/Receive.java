@@ -206,6 +206,8 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
             Refusal refusal = Statuses.refusal(e);
             if (refusal.code() == Code.TOO_MANY_REQUESTS) {
                 giveBackFrom(sent);
+            } else if (failure != null && refusal.code() == Code.INTERNAL_SERVER_ERROR) {
+                abort(refusal); // no memory or no native library: the message is not to blame
             } else {
                 deadLetter(leased.remove(sent), refusal);
             }
