@@ -112,6 +112,17 @@ public final class MonitoringPort implements AutoCloseable {
         servers = new Servers(health, metrics);
     }
 
+    /** Also reports the metrics of a part that has started after {@link #watch}. */
+    public void add(MetricSource more) {
+        Servers before = servers;
+        watch(
+                before.health(),
+                out -> {
+                    before.metrics().collect(out);
+                    more.collect(out);
+                });
+    }
+
     /** Scheme, host and port, if it is open. */
     public Optional<String> url() {
         return url;

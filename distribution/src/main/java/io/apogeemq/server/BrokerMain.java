@@ -115,7 +115,13 @@ public final class BrokerMain implements ServerProgram {
         monitoring.watch(server::health, server.metrics()::collect);
         List<String> lines = new ArrayList<>(List.of(bootLine(config, server)));
         if (enablesProxy || GrpcKeys.hasPort(values)) {
-            GrpcStart.start(start.parts(), server, loops, enablesProxy, start.warnings()::add)
+            GrpcStart.start(
+                            start.parts(),
+                            server,
+                            loops,
+                            enablesProxy,
+                            monitoring::add,
+                            start.warnings()::add)
                     .ifPresent(lines::add);
         }
         lines.addAll(ServerProgram.accessLine(values, AccessConfig.of(values).summary()));

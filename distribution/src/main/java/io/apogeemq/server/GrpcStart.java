@@ -7,6 +7,8 @@ import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.grpc.Gateway;
 import io.apogeemq.grpc.GatewayConfig;
+import io.apogeemq.grpc.GatewayUsage;
+import io.apogeemq.monitoring.MetricSource;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.server.PortUnavailable;
 import io.apogeemq.remoting.transport.EventLoops;
@@ -49,6 +51,7 @@ public final class GrpcStart {
             BrokerServer broker,
             EventLoops loops,
             boolean isDemanded,
+            Consumer<MetricSource> report,
             Consumer<String> warn) {
         Gateway gateway;
         try {
@@ -61,6 +64,11 @@ public final class GrpcStart {
             return Optional.empty();
         }
         CompletableFuture<Void> serving = gateway.start();
+        report.accept(
+                out -> {
+                    GatewayUsage now = gateway.usage();
+                    GrpcMetrics.collect(now.connections(), now.bytes(), now.refusedCalls(), out);
+                });
         if (isDemanded) {
             serving.join();
         }

@@ -38,7 +38,7 @@ public final class StandaloneServer implements AutoCloseable {
     private final BrokerServer broker;
     private final String nameServerAddress;
     private final List<String> bootLines;
-    private final Optional<String> monitoringUrl;
+    private final MonitoringPort monitoring;
 
     private StandaloneServer(
             Parts parts,
@@ -46,8 +46,8 @@ public final class StandaloneServer implements AutoCloseable {
             BrokerServer broker,
             String nameServerAddress,
             List<String> bootLines,
-            Optional<String> monitoringUrl) {
-        this.monitoringUrl = monitoringUrl;
+            MonitoringPort monitoring) {
+        this.monitoring = monitoring;
         this.parts = parts;
         this.loops = loops;
         this.broker = broker;
@@ -121,7 +121,7 @@ public final class StandaloneServer implements AutoCloseable {
                     List.of(
                             NamesrvMain.bootLine(bindAddress, nameServer),
                             BrokerMain.bootLine(brokerConfig, broker)),
-                    monitoring.url());
+                    monitoring);
         } finally {
             if (!done) {
                 parts.close();
@@ -186,12 +186,12 @@ public final class StandaloneServer implements AutoCloseable {
 
     /** Adds a gateway for gRPC clients, without waiting for it; returns the line that says where it is. */
     Optional<String> startGateway(Consumer<String> warn) {
-        return GrpcStart.start(parts, broker, loops, false, warn);
+        return GrpcStart.start(parts, broker, loops, false, monitoring::add, warn);
     }
 
     /** A line that says where the metrics are, if the port is open. */
     Optional<String> metricsLine() {
-        return monitoringUrl.map(url -> "Metrics: " + url + "/metrics");
+        return monitoring.url().map(url -> "Metrics: " + url + "/metrics");
     }
 
     /** Stops the Broker, then the NameServer. */

@@ -77,7 +77,8 @@ class GatewayBadInputTest {
         }
         client.close();
         Deadline.await(
-                () -> gateway.bytesInUse() == 0, () -> gateway.bytesInUse() + " bytes in use");
+                () -> gateway.usage().bytes() == 0,
+                () -> gateway.usage().bytes() + " bytes in use");
     }
 
     @AfterAll
@@ -174,7 +175,7 @@ class GatewayBadInputTest {
                 Producer.builder()
                         .group("P")
                         .nameServers(cluster.servers.nameServers())
-.sendTimeout(Deadline.LONG)
+                        .sendTimeout(Deadline.LONG)
                         .compression(CompressionType.ZSTD)
                         .maxMessageSize(32 * MIB)
                         .build()) {
@@ -258,7 +259,7 @@ class GatewayBadInputTest {
             while (!hog.hasHeaders()) { // of a refusal
                 hog.beginRequest(hog.open(SEND), 5 * MIB, 4 * MIB);
                 sent++;
-                most = Math.max(most, gateway.bytesInUse());
+                most = Math.max(most, gateway.usage().bytes());
                 assertTrue(
                         4L * MIB * sent < Runtime.getRuntime().maxMemory() / 4,
                         "nothing is refused");
@@ -288,7 +289,7 @@ class GatewayBadInputTest {
             }
 
             assertEquals(RawHttp2.ALIVE, deaf.awaitHandled());
-            assertTrue(gateway.bytesInUse() < MIB, gateway.bytesInUse() + " bytes");
+            assertTrue(gateway.usage().bytes() < MIB, gateway.usage().bytes() + " bytes");
         }
     }
 

@@ -280,7 +280,7 @@ class GatewayTest {
                 Producer.builder()
                         .group("P")
                         .nameServers(cluster.servers.nameServers())
-.sendTimeout(Deadline.LONG)
+                        .sendTimeout(Deadline.LONG)
                         .compression(type)
                         .build()) {
             sent.forEach(

@@ -54,7 +54,12 @@ class GrpcStartTest {
                 var servers = new BrokerGroup(directory);
                 var parts = new Parts()) {
             return GrpcStart.start(
-                    parts, servers.start("a", settings), loops, isDemanded, warnings::add);
+                    parts,
+                    servers.start("a", settings),
+                    loops,
+                    isDemanded,
+                    metrics -> {},
+                    warnings::add);
         }
     }
 }

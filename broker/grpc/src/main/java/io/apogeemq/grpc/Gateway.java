@@ -24,7 +24,7 @@ public final class Gateway implements AutoCloseable {
     private final GrpcPort port;
     private final int portNumber;
     private final Thread starting = new Thread(this::serve, "grpc-start");
-    private CompletableFuture<GatewayServer> server; // null until it is started
+    private volatile CompletableFuture<GatewayServer> server; // null until it is started
 
     /**
      * Opens the port without serving yet.
@@ -75,9 +75,11 @@ public final class Gateway implements AutoCloseable {
         return portNumber;
     }
 
-    /** The memory that the calls and clients of open connections take now. */
-    public long bytesInUse() {
-        return server.join().bytesInUse();
+    /** Callable from any thread, once it is started. */
+    public GatewayUsage usage() {
+        return server.isDone() && !server.isCompletedExceptionally()
+                ? server.join().usage()
+                : GatewayUsage.NONE;
     }
 
     /** Takes no new calls, ends those that wait, and gives the others a moment to finish. */

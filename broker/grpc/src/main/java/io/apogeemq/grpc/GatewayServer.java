@@ -260,8 +260,8 @@ final class GatewayServer {
         handover.pass(channel);
     }
 
-    long bytesInUse() {
-        return peers.bytesInUse();
+    GatewayUsage usage() {
+        return new GatewayUsage(peers.count(), peers.bytesInUse(), peers.refusedCalls());
     }
 
     void close() {

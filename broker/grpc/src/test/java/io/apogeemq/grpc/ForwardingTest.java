@@ -197,9 +197,9 @@ class ForwardingTest {
         sent.cancel(true);
         assertEquals(Code.OK, send().getCode()); // behind the cancellation
 
-        assertTrue(gateway.bytesInUse() > 100_000);
+        assertTrue(gateway.usage().bytes() > 100_000);
         succeed(held.join());
-        await().atMost(LONG).until(() -> gateway.bytesInUse() < 100_000);
+        await().atMost(LONG).until(() -> gateway.usage().bytes() < 100_000);
     }
 
     @ParameterizedTest
@@ -215,6 +215,7 @@ class ForwardingTest {
         script.add(reply -> reply.fail(responseCode, "in the master's words"));
 
         assertEquals(new Refusal(code, "in the master's words").status(), send());
+        assertEquals(Map.of(code.name(), 1L), gateway.usage().refusedCalls());
         assertEquals(1, senders.size());
     }
 

@@ -84,9 +84,14 @@ class HelmChartIT {
 
         Node service = find(objects, "Service", "broker-a-grpc").at("spec");
         assertEquals("8081", service.at("ports").named("grpc").text("port"));
-        assertEquals(find(objects, "Service", "broker-a").at("spec", "selector"), service.at("selector"));
+        assertEquals(
+                find(objects, "Service", "broker-a").at("spec", "selector"),
+                service.at("selector"));
         assertFalse(service.has("publishNotReadyAddresses"));
-        assertTrue(find(objects, "ConfigMap", "broker-a").text("data", "server.conf").contains("grpcServerPort=8081"));
+        assertTrue(
+                find(objects, "ConfigMap", "broker-a")
+                        .text("data", "server.conf")
+                        .contains("grpcServerPort=8081"));
     }
 
     @Test

@@ -43,6 +43,7 @@ class ProbesIT {
             assertFalse(Files.readString(state.resolve("classes")).contains("io.prometheus."));
 
             String metrics = Http.get(port, "/metrics").text();
+            assertTrue(metrics.contains("\napogee_grpc_connections 0"), metrics);
             assertTrue(metrics.contains("\napogee_nameserver_brokers{"), metrics);
             assertTrue(metrics.contains("\napogee_broker_master{"), metrics);
             assertTrue(Files.readString(state.resolve("classes")).contains("io.prometheus."));

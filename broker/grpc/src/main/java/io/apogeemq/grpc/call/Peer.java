@@ -135,6 +135,10 @@ final class Peer {
         }
     }
 
+    void countRefused(Code code) {
+        shared.countRefused(code);
+    }
+
     long bytesInUse() {
         return takenBytes;
     }

@@ -1,5 +1,6 @@
 package io.apogeemq.grpc.call;
 
+import apache.rocketmq.v2.Code;
 import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.grpc.cluster.BrokerConnections;
 import io.apogeemq.grpc.cluster.Cluster;
@@ -10,6 +11,7 @@ import io.grpc.ServerTransportFilter;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.net.SocketAddress;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
@@ -36,6 +38,7 @@ public final class Peers {
     final FrameMemory memory;
     final long maxBytesOfOne;
     private final ConcurrentMap<Ends, Peer> open = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, Long> refusedCalls = new ConcurrentHashMap<>(); // by code
 
     /**
      * @param workers for work that is too long for an io thread
@@ -85,6 +88,21 @@ public final class Peers {
     /** Drops the clients that have been silent for a while. */
     public void sweep() {
         open.values().forEach(peer -> peer.inItsThread(peer::sweep));
+    }
+
+    public int count() {
+        return open.size();
+    }
+
+    void countRefused(Code code) {
+        if (code != Code.MESSAGE_NOT_FOUND) {
+            refusedCalls.merge(code.name(), 1L, Long::sum);
+        }
+    }
+
+    /** The calls that were refused as a whole so far, by the name of their code. */
+    public Map<String, Long> refusedCalls() {
+        return Map.copyOf(refusedCalls);
     }
 
     /** The memory that calls and clients take now. */

@@ -158,13 +158,21 @@ final class Rpc<Q, R> extends ServerCall.Listener<InputStream> implements Respon
     @Override
     public void refuse(Throwable failure) {
         Refusal refusal = Statuses.refusal(failure);
+        count(refusal);
         send(definition.refusals().apply(refusal.status()));
         close(hasOneRequest ? io.grpc.Status.OK : refusal.transportStatus());
     }
 
     @Override
     public void fail(Refusal reason) {
+        count(reason);
         close(reason.transportStatus());
+    }
+
+    private void count(Refusal refusal) {
+        if (!isClosed) {
+            peer.countRefused(refusal.code());
+        }
     }
 
     private void close(io.grpc.Status status) {

@@ -80,7 +80,10 @@ public interface Destination {
         int hash = messageGroup.hashCode();
         return (route, isSuspect) ->
                 route.fixedQueues().isEmpty()
-                        ? queue(route, any -> true, Hashing.consistentHash(hash, requireWriteQueues(route)))
+                        ? queue(
+                                route,
+                                any -> true,
+                                Hashing.consistentHash(hash, requireWriteQueues(route)))
                         : fixedQueue(route, hash);
     }
 

@@ -118,6 +118,7 @@ public record Route(String topic, List<Holder> holders, SortedMap<String, Intege
                 topic,
                 holders.stream()
                         .filter(it -> it.isListed() || !it.name().equals(brokerName))
-                        .toList(), fixedQueues);
+                        .toList(),
+                fixedQueues);
     }
 }

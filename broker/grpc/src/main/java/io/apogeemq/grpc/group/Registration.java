@@ -81,8 +81,7 @@ public final class Registration {
                         .map(
                                 topic ->
                                         call.route(topic)
-                                                .exceptionally(
-                                                        silent -> Route.absent(topic)))
+                                                .exceptionally(silent -> Route.absent(topic)))
                         .toList();
         return Futures.all(routes)
                 .thenCompose(found -> Futures.all(beats(brief, found, produced, consumer)))

@@ -71,7 +71,11 @@ class DestinationTest {
 
     private static TopicRouteData fixed(TopicRouteData listed) {
         return new TopicRouteData(
-                "b:2; a:2;typo:x;none:-1", listed.queueDatas(), listed.brokerDatas(), Map.of(), Map.of());
+                "b:2; a:2;typo:x;none:-1",
+                listed.queueDatas(),
+                listed.brokerDatas(),
+                Map.of(),
+                Map.of());
     }
 
     @Test
