@@ -389,6 +389,7 @@ class SideDoorsTest {
                         "initAuthenticationUser={\"username\":\"root\",\"password\":\"hush-root\"}")) {
             assertTrue(refused(ROOT, settings(change)).contains("edit the config file"));
         }
+        refused(mallory, settings("migrateAuthFromV1Enabled=true"));
         assertNotEquals(SUCCESS, call(ROOT, settings("plainAclFile=" + directory)).code());
         String shown =
                 new String(

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.config.RetentionKeys;
+import io.apogeemq.broker.config.UserKeys;
 import io.apogeemq.common.config.ConfigSetting;
 import io.apogeemq.remoting.access.SettingsChange;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -34,7 +35,11 @@ public final class BrokerAdmin {
 
     /** Settings that would let a remote caller choose the files that the broker writes. */
     private static final Set<String> NOT_REMOTELY_CHANGEABLE =
-            Set.of("brokerConfigPath", "rocketmqHome", "configBlackList");
+            Set.of(
+                    "brokerConfigPath",
+                    "rocketmqHome",
+                    "configBlackList",
+                    UserKeys.MIGRATE_AUTH_FROM_V1_ENABLED.name());
 
     private static final Duration MIN_RESERVED_TIME = Duration.ofHours(1);
 
