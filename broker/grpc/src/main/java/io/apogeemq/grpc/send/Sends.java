@@ -141,18 +141,12 @@ public final class Sends {
                                             messages.set(index, message.withPlainBody(plain));
                                             return plain.size();
                                         });
+                // The next one in a task of its own, so other calls get their turn.
                 return messages.size() == 1
                         ? size.thenApply(done -> messages)
-                        : size
-                                .thenComposeAsync( // in a task of its own, so other calls get their
-                                                   // turn
-                                        bytes ->
-                                                unpacked(
-                                                        call,
-                                                        messages,
-                                                        index + 1,
-                                                        roomBytes - bytes),
-                                        call.ioThread());
+                        : size.thenComposeAsync(
+                                bytes -> unpacked(call, messages, index + 1, roomBytes - bytes),
+                                call.ioThread());
             }
         }
         return CompletableFuture.completedFuture(messages);
