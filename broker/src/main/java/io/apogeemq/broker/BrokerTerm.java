@@ -117,7 +117,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             var changeAcks =
                     new ChangeAcks(host.store(), () -> replication().replicas(), host.scheduler());
             state = new StateFeature(host, changeAcks, before.map(it -> it.state));
-            access = new AccessFeature(host, state, users, before.map(it -> it.access));
+            access = new AccessFeature(host, state, users, this::followedMaster, before.map(it -> it.access));
             var stats = new StatsFeature(host, counters);
             topics =
                     new TopicFeature(
@@ -249,6 +249,10 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             host.close();
             throw e;
         }
+    }
+
+    private Optional<String> followedMaster() {
+        return follower.followed();
     }
 
     /** Starts serving. Waits for no name server: a dead one must not delay a new master. */

@@ -139,7 +139,7 @@ final class AccessExplainer {
         if (!view.sourceOf(asked.user).isEmpty()) {
             notes.add("the user is defined by " + view.sourceOf(asked.user));
         }
-        if (view.table().deleted().contains(asked.user)) {
+        if (view.table().isDeleted(asked.user)) {
             notes.add("the user was deleted, which overrules settings and ACL files");
         }
         Optional<User> user = view.rules().user(asked.user);

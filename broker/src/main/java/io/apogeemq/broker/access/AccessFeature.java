@@ -27,8 +27,11 @@ import static io.apogeemq.remoting.code.RequestCode.UPDATE_GLOBAL_WHITE_ADDRS_CO
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.server.RequestProcessor;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /** Users and their rules: gives them to the guard of requests, and serves their administration. */
 public final class AccessFeature {
@@ -37,10 +40,12 @@ public final class AccessFeature {
 
     private final UserDirectory directory;
 
+    /** @param master the address of a slave's master, if it knows one */
     public AccessFeature(
             FeatureHost host,
             StateFeature state,
             UserSources outside,
+            Supplier<Optional<String>> master,
             Optional<AccessFeature> before) {
         directory = before.isPresent() ? before.get().directory : open(state, outside);
         host.guard().useRules(directory::rules);
@@ -52,17 +57,18 @@ public final class AccessFeature {
         var explainer =
                 new AccessExplainer(directory, host.guard().config(), host.live()::isAccessLogOnly);
         Permission looking = SUPER_USER.reading();
-        host.serve(AUTH_CREATE_USER, users::create, SUPER_USER, ADMIN, MASTER);
-        host.serve(AUTH_UPDATE_USER, users::update, SUPER_USER, ADMIN, MASTER);
+        BiConsumer<Integer, RequestProcessor> serveChange = servingChanges(host, master);
+        serveChange.accept(AUTH_CREATE_USER, users::create);
+        serveChange.accept(AUTH_UPDATE_USER, users::update);
+        serveChange.accept(AUTH_DELETE_USER, users::delete);
+        serveChange.accept(AUTH_CREATE_ACL, acls::put);
+        serveChange.accept(AUTH_UPDATE_ACL, acls::put);
+        serveChange.accept(AUTH_DELETE_ACL, acls::delete);
         host.serve(ROTATE_PASSWORD, users::rotate, SUPER_USER, ADMIN, MASTER);
-        host.serve(AUTH_DELETE_USER, users::delete, SUPER_USER, ADMIN, MASTER);
         host.serve(AUTH_GET_USER, users::get, looking, ADMIN, ANY_ROLE);
         host.serve(AUTH_LIST_USER, users::list, looking, ADMIN, ANY_ROLE);
         host.serve(EXPORT_USER, users::export, SUPER_USER, ADMIN, ANY_ROLE);
         host.serve(IMPORT_USER, users::importUser, SUPER_USER, ADMIN, MASTER);
-        host.serve(AUTH_CREATE_ACL, acls::put, SUPER_USER, ADMIN, MASTER);
-        host.serve(AUTH_UPDATE_ACL, acls::put, SUPER_USER, ADMIN, MASTER);
-        host.serve(AUTH_DELETE_ACL, acls::delete, SUPER_USER, ADMIN, MASTER);
         host.serve(AUTH_GET_ACL, acls::get, looking, ADMIN, ANY_ROLE);
         host.serve(AUTH_LIST_ACL, acls::list, looking, ADMIN, ANY_ROLE);
         host.serve(EXPLAIN_ACCESS, explainer::explain, looking, ADMIN, ANY_ROLE);
@@ -86,6 +92,17 @@ public final class AccessFeature {
             host.guard().reportRulesProblem(outside.files()::problem);
             host.every(POLL_INTERVAL, "acl-polling", () -> reload(outside.files()), host.admin());
         }
+    }
+
+    /** Declares the changes that RocketMQ's mqadmin also sends to slaves. */
+    private static BiConsumer<Integer, RequestProcessor> servingChanges(
+            FeatureHost host, Supplier<Optional<String>> master) {
+        if (host.isMaster() || !host.guard().config().isEnabled()) {
+            return (code, change) ->
+                    host.serve(code, ChangeRelay.receiving(change), SUPER_USER, ADMIN, MASTER);
+        }
+        var relay = new ChangeRelay(host.client(), master);
+        return (code, change) -> host.serve(code, relay, SUPER_USER, ADMIN, ANY_ROLE);
     }
 
     private static UserDirectory open(StateFeature state, UserSources outside) {

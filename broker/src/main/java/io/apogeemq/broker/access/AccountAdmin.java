@@ -44,7 +44,7 @@ final class AccountAdmin {
         String name = User.requireValidName(wanted.accessKey());
         reply.rights().note("username", name);
         reply.rights().note("admin", Boolean.toString(wanted.admin()));
-        if (directory.view().table().deleted().contains(name)) {
+        if (directory.view().table().isDeleted(name)) {
             throw refused(
                     "user '"
                             + name

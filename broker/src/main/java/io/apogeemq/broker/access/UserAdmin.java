@@ -49,6 +49,11 @@ final class UserAdmin {
         changes.make(
                 reply,
                 view -> {
+                    if (hasOnly(view, name, wanted.password())
+                            && isAlike(changes.existing(view, name), user)) {
+                        return Change.none(
+                                "user '" + name + "' existed with this password, and keeps its rules");
+                    }
                     if (view.rules().user(name).isPresent()) {
                         throw new RequestRefused(
                                 ResponseCode.ILLEGAL_OPERATION,
@@ -58,6 +63,18 @@ final class UserAdmin {
                     }
                     return Change.to(user);
                 });
+    }
+
+    /** Whether the table has this user, with this password and no other. */
+    private static boolean hasOnly(UserDirectory.View view, String name, String password) {
+        return view.table()
+                .row(name)
+                .filter(row -> row.user().secrets().equals(List.of(Secret.of(password))))
+                .isPresent();
+    }
+
+    private static boolean isAlike(StoredUser one, StoredUser other) {
+        return one.type() == other.type() && one.isEnabled() == other.isEnabled();
     }
 
     void update(RemotingCommand request, Reply reply) {
@@ -70,7 +87,7 @@ final class UserAdmin {
                     return Change.to(
                             new StoredUser(
                                     name,
-                                    hasPassword(wanted)
+                                    hasPassword(wanted) && !hasOnly(view, name, wanted.password())
                                             ? changes.seal(
                                                     name, List.of(Secret.of(wanted.password())))
                                             : old.sealed(),
@@ -131,7 +148,7 @@ final class UserAdmin {
                     }
                     // Another member of the group may have any super user as its initial one.
                     boolean couldReturn =
-                            UserChanges.known(view, name).isSuper() || outside.defines(name);
+                            UserChanges.known(view, name).isSuper() || outside.defines(name) || view.table().tombstones().contains(name);
                     return new Change(
                             List.of(
                                     couldReturn

@@ -59,7 +59,8 @@ final class UserChanges {
     }
 
     /**
-     * Makes a change, and answers when it is confirmed.
+     * Makes a change, and answers when it is confirmed. A repeated one writes nothing, but also waits
+     * until the first is confirmed.
      *
      * @param plan no other change comes in between
      */
@@ -76,7 +77,9 @@ final class UserChanges {
                     }
                     requireRoom(view.table(), change.entries);
                     List<StateEntry> entries = adoptions(view);
-                    entries.addAll(change.entries);
+                    change.entries.stream()
+                            .filter(entry -> !view.table().has(entry))
+                            .forEach(entries::add);
                     return entries;
                 });
         Optional<String> own = Optional.of(warning.get()).filter(it -> !it.isEmpty());

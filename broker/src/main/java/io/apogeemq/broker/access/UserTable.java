@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 /**
  * The users that administrators have created; stored in {@code config/users.json}. An entry of the journal has the name and
  * the whole user as JSON. A deleted user that settings or files could bring back leaves a tombstone.
+ * So does a super user that is demoted. A row hides the tombstone of its name, which stays for the next deletion.
  *
  * <p>Threads: used under the lock of the journal; others get each new content through the listener.
  */
@@ -36,7 +37,7 @@ final class UserTable implements StateTable {
     }
 
     /** Never changed once it is published. */
-    record Content(SortedMap<String, Row> rows, SortedSet<String> deleted) {
+    record Content(SortedMap<String, Row> rows, SortedSet<String> tombstones) {
         static Content empty() {
             return new Content(new TreeMap<>(), new TreeSet<>());
         }
@@ -45,9 +46,20 @@ final class UserTable implements StateTable {
             return Optional.ofNullable(rows.get(name));
         }
 
+        boolean isDeleted(String name) {
+            return tombstones.contains(name) && !rows.containsKey(name);
+        }
+
+        /** Whether this entry would leave its user as it is. */
+        boolean has(StateEntry entry) {
+            return row(entry.key())
+                    .filter(row -> Arrays.equals(row.stored().toJson(), entry.value()))
+                    .isPresent();
+        }
+
         /** Whether the table overrules what settings and files say about this name. */
         boolean overrules(String name) {
-            return rows.containsKey(name) || deleted.contains(name);
+            return rows.containsKey(name) || tombstones.contains(name);
         }
     }
 
@@ -91,14 +103,19 @@ final class UserTable implements StateTable {
 
     @Override
     public void apply(List<StateEntry> entries, long endOffset) {
-        var next = new Content(new TreeMap<>(content.rows), new TreeSet<>(content.deleted));
+        var next = new Content(new TreeMap<>(content.rows), new TreeSet<>(content.tombstones));
         for (StateEntry entry : entries) {
-            next.rows.remove(entry.key());
-            next.deleted.remove(entry.key());
-            if (!isDeletion(entry)) {
-                next.rows.put(entry.key(), rowOf(StoredUser.read(WireJson.object(entry.value()))));
-            } else if (!entry.isRemoval()) {
-                next.deleted.add(entry.key());
+            Row old = next.rows.remove(entry.key());
+            if (entry.isRemoval()) {
+                next.tombstones.remove(entry.key());
+            } else if (isDeletion(entry)) {
+                next.tombstones.add(entry.key());
+            } else {
+                Row row = rowOf(StoredUser.read(WireJson.object(entry.value())));
+                next.rows.put(entry.key(), row);
+                if (old != null && old.user().isSuper() && !row.user().isSuper()) {
+                    next.tombstones.add(entry.key());
+                }
             }
         }
         publish(next);
@@ -108,14 +125,14 @@ final class UserTable implements StateTable {
     public Consumer<JsonOut> snapshot() {
         Content now = content;
         return out ->
-                out.strings(DELETED, now.deleted)
+                out.strings(DELETED, now.tombstones)
                         .objects("users", now.rows.values().stream().map(Row::stored).toList());
     }
 
     @Override
     public void restore(JsonObject snapshot) {
         Content read = Content.empty();
-        read.deleted.addAll(snapshot.arrayOrEmpty(DELETED).toStrings());
+        read.tombstones.addAll(snapshot.arrayOrEmpty(DELETED).toStrings());
         for (StoredUser user : snapshot.arrayOrEmpty("users").toObjects(StoredUser::read)) {
             read.rows.put(user.name(), rowOf(user));
         }

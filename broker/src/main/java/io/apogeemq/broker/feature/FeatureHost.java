@@ -196,7 +196,8 @@ public final class FeatureHost implements AutoCloseable {
         };
     }
 
-    private static void refuseAsSlave(RemotingCommand request, Reply reply) {
+    /** How a slave answers a request that is for masters. */
+    public static void refuseAsSlave(RemotingCommand request, Reply reply) {
         reply.fail(
                 ResponseCode.SERVICE_NOT_AVAILABLE,
                 "this broker is a slave: only its master takes this request");

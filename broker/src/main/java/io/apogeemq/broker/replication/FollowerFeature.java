@@ -141,6 +141,11 @@ public final class FollowerFeature {
                 it -> members.master().map(Master::address).or(() -> it.follower.state().master()));
     }
 
+    /** The address of the master that a slave follows, or has tried last. Never waits. */
+    public Optional<String> followed() {
+        return slave.flatMap(it -> it.follower.state().master());
+    }
+
     public HaStatusProcessor status() {
         return status;
     }

@@ -48,6 +48,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -166,6 +167,38 @@ class UserRequestsTest {
                 AclInfo.fromJson(call(ROOT, AUTH_GET_ACL, subject("alice"), "").body())
                         .rules()
                         .size());
+    }
+
+    @Test
+    void aRepeatedChangeSucceedsAndWritesNothing() {
+        start(ON, INITIAL);
+        createAlice();
+        String end = logEnd();
+
+        createAlice();
+        assertEquals(SUCCESS, change(AUTH_UPDATE_USER, "alice", ALICE.secretKey(), "").code());
+        assertEquals(SUCCESS, change(AUTH_DELETE_USER, "bob", "", "").code());
+        assertEquals(
+                ILLEGAL_OPERATION,
+                change(AUTH_CREATE_USER, "alice", ALICE.secretKey(), "Super").code());
+
+        assertEquals(end, logEnd());
+    }
+
+    /** Alice is the initial user only of the last start, as of another member of the group. */
+    @Test
+    void aFormerSuperUserStaysDeleted() {
+        start(ON, INITIAL);
+        assertEquals(SUCCESS, change(AUTH_CREATE_USER, "alice", "other", "Super").code());
+        assertEquals(SUCCESS, change(AUTH_UPDATE_USER, "alice", "", "Normal").code());
+        broker.restart();
+        assertEquals(SUCCESS, change(AUTH_DELETE_USER, "alice", "", "").code());
+        createAlice();
+        assertEquals(SUCCESS, change(AUTH_DELETE_USER, "alice", "", "").code());
+
+        start(ON, INITIAL.replace("root", "alice"));
+
+        assertEquals(NO_PERMISSION, send(ALICE));
     }
 
     @Test
@@ -336,6 +369,11 @@ class UserRequestsTest {
         Answer export = call(ROOT, EXPORT_USER, new UserRequestHeader("alice"), "");
         assertTrue(export.code() == SUCCESS && !text(export).contains("hush-"), text(export));
         return text(export);
+    }
+
+    private String logEnd() {
+        String status = text(call(ROOT, GET_BROKER_RUNTIME_INFO, CommandHeader.EMPTY, ""));
+        return Pattern.compile("\"commitLogMaxOffset\":\"\\d+").matcher(status).results().findFirst().orElseThrow().group();
     }
 
     private Path usersFile() {

@@ -62,7 +62,7 @@ public final class Users {
         return fetch(brokerAddress, name).map(UserInfo::withoutPassword);
     }
 
-    /** Fails if the user exists. */
+    /** Fails if the user exists with another password or type, or is disabled. */
     public String create(String masterAddress, String name, Secret password, UserType type) {
         return send(
                 "creation",

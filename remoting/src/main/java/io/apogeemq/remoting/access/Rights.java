@@ -117,6 +117,11 @@ public final class Rights {
         return isUnlimited() || isSuper(current());
     }
 
+    /** Whether a super user has signed. No address and no setting stands in for that. */
+    public boolean isSignedBySuperUser() {
+        return sender.proof() == Proof.USER && sender.secret() != null && isSuper(current());
+    }
+
     /** Whether the user has been deleted or disabled since, or has lost the secret. */
     public boolean isRevoked() {
         return !isUnlimited() && !guard.isLogOnly() && current() == null;

@@ -25,6 +25,11 @@ public interface Caller extends AutoCloseable {
         return new SigningCaller(this, credentials);
     }
 
+    /** A view that adds no signature, for requests that have their sender's. */
+    default Caller withoutSigning() {
+        return this;
+    }
+
     /** Closes every connection; requests in flight fail at once. */
     @Override
     void close();

@@ -26,6 +26,11 @@ record SigningCaller(Caller unsigned, Supplier<Credentials> credentials) impleme
     }
 
     @Override
+    public Caller withoutSigning() {
+        return unsigned.withoutSigning();
+    }
+
+    @Override
     public void close() {
         unsigned.close();
     }
