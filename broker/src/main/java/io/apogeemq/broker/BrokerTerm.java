@@ -117,7 +117,9 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             var changeAcks =
                     new ChangeAcks(host.store(), () -> replication().replicas(), host.scheduler());
             state = new StateFeature(host, changeAcks, before.map(it -> it.state));
-            access = new AccessFeature(host, state, users, this::followedMaster, before.map(it -> it.access));
+            access =
+                    new AccessFeature(
+                            host, state, users, this::followedMaster, before.map(it -> it.access));
             var stats = new StatsFeature(host, counters);
             topics =
                     new TopicFeature(

@@ -1,15 +1,20 @@
 package io.apogeemq.admin;
 
+import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_HA_STATUS;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.e2e.ApacheTools;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.Peer;
+import io.apogeemq.e2e.replication.BrokerGroup;
+import io.apogeemq.e2e.replication.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -65,6 +70,42 @@ class ApacheUserCommandsIT {
     }
 
     @Test
+    void release5ChangesUsersInAClusterWithASlave() throws IOException {
+        String[] settings =
+                Patience.with(
+                        "authorizationEnabled=true",
+                        "authenticationWhitelist=" + GET_BROKER_HA_STATUS, // for the fixture
+                        "authorizationWhitelist=" + GET_BROKER_HA_STATUS,
+                        "initAuthenticationUser={\"username\":\"%s\",\"password\":\"%s\"}"
+                                .formatted(GuardedBroker.ROOT, GuardedBroker.ROOT_SECRET),
+                        "innerClientAuthenticationCredentials={\"accessKey\":\"inner\",\"secretKey\":\"hush-inner\"}");
+        try (var group = new BrokerGroup(FOLDER.resolve("group"));
+                ApacheTools apache = tools(Peer.ROCKETMQ_5)) {
+            BrokerServer master = group.startMaster("a", settings);
+            BrokerServer slave = group.startSlave("b", 1, settings);
+            group.awaitMaster(master, 1);
+
+            for (String command :
+                    List.of(
+                            "createUser -u shop -p hush-shop -t Normal",
+                            "updateUser -u shop -p hush-later",
+                            "createAcl -s User:shop -r Topic:orders -a Pub -d Allow",
+                            "updateAcl -s User:shop -r Topic:orders -a Pub -d Deny",
+                            "deleteAcl -s User:shop -r Topic:orders",
+                            "deleteUser -u shop")) {
+                String line = command + " -c Cluster -n " + group.nameServers();
+                Deadline.await(
+                        () -> {
+                            String out = apache.run(line);
+                            return out.contains(master.address() + " success")
+                                    && out.contains(slave.address() + " success");
+                        },
+                        () -> command + " does not reach both members: " + apache.run(line));
+            }
+        }
+    }
+
+    @Test
     void release4EditsTheAclFile() throws IOException {
         try (ApacheTools apache = tools(Peer.ROCKETMQ_4)) {
             apache.awaitPrinted(
@@ -84,7 +125,7 @@ class ApacheUserCommandsIT {
         }
     }
 
-    /** For a command that fails when it is repeated after a timeout. */
+    /** For a command that may fail when it is repeated after a timeout. */
     private static void repeat(ApacheTools apache, String command, BooleanSupplier isDone) {
         Deadline.await(
                 () -> {

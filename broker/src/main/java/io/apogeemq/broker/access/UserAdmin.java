@@ -52,7 +52,9 @@ final class UserAdmin {
                     if (hasOnly(view, name, wanted.password())
                             && isAlike(changes.existing(view, name), user)) {
                         return Change.none(
-                                "user '" + name + "' existed with this password, and keeps its rules");
+                                "user '"
+                                        + name
+                                        + "' existed with this password, and keeps its rules");
                     }
                     if (view.rules().user(name).isPresent()) {
                         throw new RequestRefused(
@@ -148,7 +150,9 @@ final class UserAdmin {
                     }
                     // Another member of the group may have any super user as its initial one.
                     boolean couldReturn =
-                            UserChanges.known(view, name).isSuper() || outside.defines(name) || view.table().tombstones().contains(name);
+                            UserChanges.known(view, name).isSuper()
+                                    || outside.defines(name)
+                                    || view.table().tombstones().contains(name);
                     return new Change(
                             List.of(
                                     couldReturn

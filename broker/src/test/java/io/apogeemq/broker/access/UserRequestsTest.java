@@ -373,7 +373,12 @@ class UserRequestsTest {
 
     private String logEnd() {
         String status = text(call(ROOT, GET_BROKER_RUNTIME_INFO, CommandHeader.EMPTY, ""));
-        return Pattern.compile("\"commitLogMaxOffset\":\"\\d+").matcher(status).results().findFirst().orElseThrow().group();
+        return Pattern.compile("\"commitLogMaxOffset\":\"\\d+")
+                .matcher(status)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group();
     }
 
     private Path usersFile() {

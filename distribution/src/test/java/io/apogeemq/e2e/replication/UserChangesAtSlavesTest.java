@@ -79,13 +79,14 @@ class UserChangesAtSlavesTest {
     }
 
     private static String[] settings(String initialUser, String... more) {
-        String[] usual = Patience.with(
-                "authorizationEnabled=true",
-                "authenticationWhitelist=" + GET_BROKER_HA_STATUS, // for the fixture
-                "authorizationWhitelist=" + GET_BROKER_HA_STATUS,
-                "initAuthenticationUser={\"username\":\"%s\",\"password\":\"hush-%1$s\"}"
-                        .formatted(initialUser),
-                "innerClientAuthenticationCredentials={\"accessKey\":\"inner\",\"secretKey\":\"hush-inner\"}");
+        String[] usual =
+                Patience.with(
+                        "authorizationEnabled=true",
+                        "authenticationWhitelist=" + GET_BROKER_HA_STATUS, // for the fixture
+                        "authorizationWhitelist=" + GET_BROKER_HA_STATUS,
+                        "initAuthenticationUser={\"username\":\"%s\",\"password\":\"hush-%1$s\"}"
+                                .formatted(initialUser),
+                        "innerClientAuthenticationCredentials={\"accessKey\":\"inner\",\"secretKey\":\"hush-inner\"}");
         return Stream.concat(Stream.of(usual), Stream.of(more)).toArray(String[]::new);
     }
 
