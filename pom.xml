@@ -226,6 +226,12 @@
                 <version>2.50.0</version>
             </dependency>
             <dependency>
+                <!-- Else the tests' libraries choose the version in the notices, and Guava that in the archive. -->
+                <groupId>org.jspecify</groupId>
+                <artifactId>jspecify</artifactId>
+                <version>1.0.1</version>
+            </dependency>
+            <dependency>
                 <groupId>org.apache.ratis</groupId>
                 <artifactId>ratis-server</artifactId>
                 <version>${ratis.version}</version>
