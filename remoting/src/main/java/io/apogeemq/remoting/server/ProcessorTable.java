@@ -2,8 +2,11 @@ package io.apogeemq.remoting.server;
 
 import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.access.Rights;
+import io.apogeemq.remoting.command.RemotingCommand;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
+import java.net.InetAddress;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 
@@ -51,10 +54,25 @@ public final class ProcessorTable {
      * How a request is served.
      *
      * @param executor null: the io thread
-     * @param guard null: there is nothing to check
+     * @param admission null: there is nothing to check
      */
-    public record Route(
-            RequestProcessor processor, Executor executor, Permission permission, Guard guard) {}
+    public record Route(RequestProcessor processor, Executor executor, Admission admission) {
+        public Route {
+            Objects.requireNonNull(processor, "processor");
+        }
+
+        /** A route that admits anybody. */
+        public Route(RequestProcessor processor, Executor executor) {
+            this(processor, executor, null);
+        }
+    }
+
+    /** Identifies the sender of a request before any work is done for it. */
+    @FunctionalInterface
+    public interface Admission {
+        /** @throws RequestRefused if the sender is not admitted */
+        Rights admit(RemotingCommand request, InetAddress peer);
+    }
 
     /** Like {@link Builder}, but takes no request without its permission. */
     public static final class GuardedBuilder {
@@ -80,7 +98,8 @@ public final class ProcessorTable {
         /** Handles the code on the io thread: the processor must not block. */
         public GuardedBuilder on(
                 int requestCode, RequestProcessor processor, Permission permission) {
-            return put(requestCode, processor, permission, null);
+            table.put(requestCode, route(requestCode, processor, permission, null));
+            return this;
         }
 
         /** Handles the code on an executor, which may reject it. */
@@ -89,22 +108,16 @@ public final class ProcessorTable {
                 RequestProcessor processor,
                 Permission permission,
                 Executor executor) {
-            return put(
-                    requestCode,
-                    processor,
-                    permission,
-                    Objects.requireNonNull(executor, "executor"));
+            Objects.requireNonNull(executor, "executor");
+            table.put(requestCode, route(requestCode, processor, permission, executor));
+            return this;
         }
 
-        private GuardedBuilder put(
-                int requestCode,
-                RequestProcessor processor,
-                Permission permission,
-                Executor executor) {
-            Objects.requireNonNull(processor, "processor");
-            if (!guard.declare(requestCode, permission)) {
-                table.put(requestCode, new Route(processor, executor, permission, null));
-                return this;
+        private Route route(
+                int code, RequestProcessor processor, Permission permission, Executor executor) {
+            Route open = new Route(processor, executor);
+            if (!guard.declare(code, permission)) {
+                return open;
             }
             // On the processor's thread, since the check may have to read a large body.
             RequestProcessor checked =
@@ -112,8 +125,8 @@ public final class ProcessorTable {
                         reply.rights().check(request);
                         processor.process(request, reply);
                     };
-            table.put(requestCode, new Route(checked, executor, permission, guard));
-            return this;
+            return new Route(
+                    checked, executor, (request, peer) -> guard.admit(permission, request, peer));
         }
 
         public ProcessorTable build() {
@@ -147,13 +160,7 @@ public final class ProcessorTable {
 
         /** Handles the code on the io thread: the processor must not block. */
         public Builder on(int requestCode, RequestProcessor processor) {
-            return put(
-                    requestCode,
-                    new Route(
-                            Objects.requireNonNull(processor, "processor"),
-                            null,
-                            Permission.ANYBODY,
-                            null));
+            return put(requestCode, new Route(processor, null));
         }
 
         /**
@@ -161,14 +168,9 @@ public final class ProcessorTable {
          * RejectedExecutionException}.
          */
         public Builder on(int requestCode, RequestProcessor processor, Executor executor) {
-            Objects.requireNonNull(processor, "processor");
             return put(
                     requestCode,
-                    new Route(
-                            processor,
-                            Objects.requireNonNull(executor, "executor"),
-                            Permission.ANYBODY,
-                            null));
+                    new Route(processor, Objects.requireNonNull(executor, "executor")));
         }
 
         /** The table. */

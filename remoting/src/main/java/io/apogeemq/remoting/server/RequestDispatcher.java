@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the processor of each request, on the io thread or its executor, and turns exceptions into
- * error responses. The guard of a route sees the request first.
+ * error responses. The admission of a route sees the request first.
  *
  * <p>A request counts as in flight only if it is unanswered when the processor returns, so requests
  * answered immediately touch no shared counter.
@@ -98,7 +98,7 @@ public final class RequestDispatcher implements RequestReceiver {
             reply.fail(
                     ResponseCode.SYSTEM_BUSY,
                     "[OVERLOAD]system busy: too many requests are waiting for an answer, try again later");
-        } else if (route.guard() == null || isAdmitted(route, request, reply)) {
+        } else if (route.admission() == null || isAdmitted(route, request, reply)) {
             dispatch(route, request, reply);
         }
         reply.countIfDeferred();
@@ -108,7 +108,7 @@ public final class RequestDispatcher implements RequestReceiver {
     private static boolean isAdmitted(Route route, RemotingCommand request, ChannelReply reply) {
         try {
             InetAddress peer = reply.connection().remoteAddress().getAddress();
-            reply.grant(route.guard().admit(route.permission(), request, peer));
+            reply.grant(route.admission().admit(request, peer));
             return true;
         } catch (RuntimeException e) {
             answer(request, reply, e);

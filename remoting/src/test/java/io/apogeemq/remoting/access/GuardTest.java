@@ -103,7 +103,7 @@ class GuardTest {
         server.guard
                 .permissions()
                 .keySet()
-                .forEach(code -> assertNull(server.table.route(code).guard()));
+                .forEach(code -> assertNull(server.table.route(code).admission()));
         assertEquals(List.of(), server.auditLines());
     }
 
@@ -112,7 +112,7 @@ class GuardTest {
         start(FAR_ADMINS);
 
         assertPasses(server.call(NONE, SEND_MESSAGE, "orders"));
-        assertNull(server.table.route(SEND_MESSAGE).guard());
+        assertNull(server.table.route(SEND_MESSAGE).admission());
         assertForbidden("adminAddresses", server.call(NONE, DELETE_TOPIC_IN_BROKER, "orders"));
         assertForbidden("127.0.0.1", server.call(ROOT, REGISTER_BROKER, ""));
         assertFalse(server.guard.admitsServer(InetAddress.getLoopbackAddress(), "replication"));
