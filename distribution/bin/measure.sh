@@ -21,10 +21,11 @@ trap 'exit 130' INT TERM
 
 # Fills the page cache, as on a machine that has run for a while. On a fresh virtual machine, the first access
 # to each page costs a fault on the host: 6 microseconds here, ten times as much as otherwise, for any broker.
+# Such a machine may hand freed pages back, so call this again after deleting a store. It fills only what is free.
 fill_page_cache() {
-    rm -f "$work/fill" # pages that are read twice would stay, at the expense of the store
-    truncate -s "$(awk '/MemTotal/ {printf "%.0f", $2 * 1024 * 0.85}' /proc/meminfo)" "$work/fill" # a hole
-    cat "$work/fill" >/dev/null
+    hole=$(mktemp "$work/fill.XXXXXX") # a new one: pages that are read twice would stay, at the expense of the store
+    truncate -s "$(awk '/MemTotal/ {left = $2 / 10} /MemFree/ {printf "%.0fK", ($2 > left ? $2 - left : 0)}' /proc/meminfo)" "$hole"
+    cat "$hole" >/dev/null
 }
 
 await_line() { # file
@@ -98,14 +99,19 @@ await() { # command: repeats it until it succeeds, for a minute at most
     done
 }
 
-# Runs mqadmin bench, and appends each figure of its result to the file ROW.FIGURE.
+cpu_ticks() { awk '{print $14 + $15}' "/proc/$1/stat"; } # process; hundredths of a second
+
+# Runs mqadmin bench, and appends each figure of its result to the file ROW.FIGURE. A load that fails adds no
+# figures, since a refusal is cheaper than a send, and is listed in the file "failed".
 load() { # row, bench options...
     row=$1
     shift
-    "$install/bin/mqadmin" bench -n 127.0.0.1:$ns_port --json "$work/result.$row" "$@" >"$work/bench.$row" 2>&1 \
-        || tail -n 1 "$work/bench.$row" >&2
+    if ! "$install/bin/mqadmin" bench -n 127.0.0.1:$ns_port --json "$work/result.$row" "$@" >"$work/bench.$row" 2>&1; then
+        echo "  $row FAILED: $(tail -n 1 "$work/bench.$row")" | tee -a "$work/failed" >&2
+        return 0
+    fi
     for name in messagesPerSecond messagesPerForce brokerCpuSecondsPerMillion p50Micros p99Micros; do
-        value=$(sed -n "s/.*\"$name\":\([0-9.E]*\).*/\1/p" "$work/result.$row")
+        value=$(sed -n "s/.*\"$name\":\([0-9.E-]*\).*/\1/p" "$work/result.$row")
         [ -z "$value" ] || echo "$value" >>"$work/$row.$name"
     done
     echo "  $row: $(sed -n 's/^.*via.*= //p;s/^broker: //p;s/^log: //p;s/^latency in //p' "$work/bench.$row" | tr '\n' ' ')" >&2
@@ -115,3 +121,20 @@ median() { # file, optional format
     sort -g "$work/$1" | awk -v format="${2:-%.1f}" '{v[NR] = $1} END {printf format, v[int((NR + 1) / 2)]}'
 }
 ratio() { awk -v a="$1" -v b="$2" 'BEGIN {printf "%.2f\n", a / b}'; }
+
+compare_header() {
+    echo "| load | Apache 5.5.0 | ApogeeMQ | ratio |"
+    echo "|---|---|---|---|"
+}
+
+# Prints a row with the medians of the files apache.FIGURE and ours.FIGURE; nothing if neither exists.
+compare() { # title, figure, format
+    if [ -e "$work/apache.$2" ] && [ -e "$work/ours.$2" ]; then
+        echo "| $1 | $(median "apache.$2" "$3") | $(median "ours.$2" "$3") | $(awk -v a="$(median "apache.$2" %s)" \
+            -v o="$(median "ours.$2" %s)" 'BEGIN {if (a > 0) printf (o / a < 0.01 ? "%.3f" : "%.2f"), o / a}') |"
+    elif [ -e "$work/apache.$2" ]; then
+        echo "| $1 | $(median "apache.$2" "$3") | | |"
+    elif [ -e "$work/ours.$2" ]; then
+        echo "| $1 | | $(median "ours.$2" "$3") | |"
+    fi
+}
