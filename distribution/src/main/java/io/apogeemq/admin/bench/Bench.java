@@ -26,35 +26,61 @@ final class Bench {
 
     private final BenchOptions options;
     private final Consumer<String> progress;
+    private final Consumer<String> warnings;
     private final ProcessCpu own = ProcessCpu.of(ProcessHandle.current().pid());
 
-    Bench(BenchOptions options, Consumer<String> progress) {
+    Bench(BenchOptions options, Consumer<String> progress, Consumer<String> warnings) {
         this.options = options;
         this.progress = progress;
+        this.warnings = warnings;
     }
 
     BenchReport run() throws IOException {
         if (options.load() == Load.DISK) {
             return disk();
         }
-        try (BenchTarget target = new BenchTarget(options)) {
+        try (BenchTarget target = new BenchTarget(options);
+                BenchTopics topics = new BenchTopics(options, target, warnings)) {
             ProcessCpu broker =
                     options.brokerPid() > 0
                             ? ProcessCpu.of(options.brokerPid())
                             : ProcessCpu.listeningOn(target.port());
+            if (options.load() == Load.TOPICS) {
+                return create(topics, broker);
+            }
+            topics.createAll();
             return switch (options.load()) {
                 case DRAIN -> drain(target, broker);
                 case DELAYED -> delayed(target, broker);
                 case TIMED, BURST -> timed(target, broker);
-                default -> measure(target, broker);
+                default -> measure(target, topics.names(), broker);
             };
         }
     }
 
-    /** Measures a load for a fixed time. */
-    private BenchReport measure(BenchTarget target, ProcessCpu broker) throws IOException {
+    /** Creates topics until all exist or the time is over. There is no warm-up: it would add topics. */
+    private BenchReport create(BenchTopics topics, ProcessCpu broker) {
         Meter meter = new Meter();
-        List<LoadRun> runs = loads(target, meter);
+        Ticker ticker = new Ticker(meter);
+        CpuSeconds before = cpuSeconds(broker);
+        long end = System.nanoTime() + options.duration().toNanos();
+        meter.start();
+        while (!topics.areCreated() && System.nanoTime() - end < 0) {
+            long since = System.nanoTime();
+            topics.createNext();
+            meter.done(1);
+            meter.latency(System.nanoTime() - since);
+            ticker.show("creating");
+        }
+        meter.stop();
+        return report(meter, broker, before);
+    }
+
+    /** Measures a load for a fixed time. */
+    private BenchReport measure(BenchTarget target, List<String> topics, ProcessCpu broker)
+            throws IOException {
+        Meter meter = new Meter();
+        List<LoadRun> runs = loads(target, topics, meter);
         try {
             for (LoadRun run : runs) {
                 run.start();
@@ -107,9 +133,9 @@ final class Bench {
         return reportOf(options, meter, CpuSeconds.UNKNOWN, -1);
     }
 
-    private List<LoadRun> loads(BenchTarget target, Meter meter) {
+    private List<LoadRun> loads(BenchTarget target, List<String> topics, Meter meter) {
         if (options.load() != Load.E2E) {
-            return List.of(producer(target, meter));
+            return List.of(producer(target, topics, meter));
         }
         Meter sends = new Meter(); // unused: the consumer measures
         LoadRun consumer =
@@ -117,15 +143,15 @@ final class Bench {
                         ? new RawConsume(
                                 options, target.broker(), meter, false, target.maxOffsets())
                         : new ClientConsume(options, meter, false, Long.MAX_VALUE);
-        return List.of(consumer, producer(target, sends));
+        return List.of(consumer, producer(target, topics, sends));
     }
 
-    private LoadRun producer(BenchTarget target, Meter meter) {
+    private LoadRun producer(BenchTarget target, List<String> topics, Meter meter) {
         if (options.load() == Load.TRANSACTION) {
             return new ClientTransactions(options, meter);
         }
         return isRaw()
-                ? new RawProduce(options, target.broker(), meter)
+                ? new RawProduce(options, target.broker(), meter, topics)
                 : new ClientProduce(options, meter);
     }
 

@@ -30,6 +30,8 @@ public final class BenchCommand {
     private static final int DEFAULT_E2E_RATE = 1000;
     private static final int DEFAULT_TIMED_RATE = 10_000;
     private static final int DEFAULT_DRAINED = 1_000_000;
+    private static final int DEFAULT_CREATED = 2500;
+    private static final int MAX_TOPICS = 100_000;
     private static final int MAX_QUEUES = 100_000;
     private static final int MAX_BODY_BYTES = 4 * 1024 * 1024;
 
@@ -44,6 +46,7 @@ public final class BenchCommand {
                 List.of(
                         "--load produce --seconds 20",
                         "--load e2e --rate 1000 --output json",
+                        "--load produce --topics 2500 --queues 8",
                         "--load sync --via client"),
                 BenchCommand::run);
     }
@@ -54,8 +57,8 @@ public final class BenchCommand {
                         OptionTexts.value(
                                 "l",
                                 "load",
-                                "produce, batch, sync, drain, e2e, delayed, timed, burst, transaction, or"
-                                        + " disk: fsyncs without a broker (default produce)"))
+                                "produce, batch, sync, drain, e2e, delayed, timed, burst, transaction,"
+                                        + " topics: creates topics one after the other, or disk: fsyncs without a broker (default produce)"))
                 .addOption(
                         OptionTexts.value(
                                 "via",
@@ -63,7 +66,13 @@ public final class BenchCommand {
                 .addOption(
                         OptionTexts.value(
                                 "t", "topic", "topic, created if missing (default Bench)"))
-                .addOption(OptionTexts.value("q", "queues", "queues of the topic (default 4)"))
+                .addOption(
+                        OptionTexts.value(
+                                "topics",
+                                "produce, batch, sync, topics: use this many new topics, and delete"
+                                        + " them at the end (default 1; topics 2500)"))
+                .addOption(OptionTexts.flag(null, "keepTopics", "do not delete these topics"))
+                .addOption(OptionTexts.value("q", "queues", "queues of each topic (default 4)"))
                 .addOption(OptionTexts.value("s", "size", "body size in bytes (default 128)"))
                 .addOption(
                         OptionTexts.value(
@@ -85,7 +94,7 @@ public final class BenchCommand {
                 .addOption(
                         OptionTexts.value(
                                 "seconds",
-                                "measured time, or time limit of drain and delayed (default 10; for"
+                                "measured time, or time limit of drain, delayed and topics (default 10; for"
                                         + " these 120)"))
                 .addOption(
                         OptionTexts.value(
@@ -107,7 +116,7 @@ public final class BenchCommand {
         BenchOptions options = parse(call);
         BenchReport report;
         try {
-            report = new Bench(options, call::line).run();
+            report = new Bench(options, call::line, call::warn).run();
             if (call.arguments().has("json")) {
                 Files.write(Path.of(call.arguments().require("json")), report.toJson());
             }
@@ -131,6 +140,7 @@ public final class BenchCommand {
         Load load = oneOf(Load.class, "load", arguments.text("load").orElse("produce"));
         Way way = oneOf(Way.class, "via", arguments.text("via").orElse("raw"));
         boolean isSingle = load == Load.SYNC || load == Load.E2E;
+        int queues = arguments.intOr("queues", DEFAULT_QUEUES, 1, MAX_QUEUES);
         return new BenchOptions(
                 load,
                 way,
@@ -138,7 +148,9 @@ public final class BenchCommand {
                 call.credentials(),
                 ClientTls.ofProcess(),
                 arguments.text("topic").orElse("Bench"),
-                arguments.intOr("queues", DEFAULT_QUEUES, 1, MAX_QUEUES),
+                topics(arguments, load, way, queues),
+                arguments.has("keepTopics"),
+                queues,
                 arguments.intOr("size", DEFAULT_BODY_BYTES, 1, MAX_BODY_BYTES),
                 arguments.intOr("connections", isSingle ? 1 : DEFAULT_CONNECTIONS, 1, 1_000),
                 arguments.intOr("window", defaultWindow(load, way), 1, 10_000),
@@ -147,13 +159,28 @@ public final class BenchCommand {
                 Duration.ofSeconds(
                         arguments.intOr(
                                 "seconds",
-                                load == Load.DRAIN || load == Load.DELAYED ? 120 : 10,
+                                load == Load.DRAIN || load == Load.DELAYED || load == Load.TOPICS
+                                        ? 120
+                                        : 10,
                                 1,
                                 86_400)),
                 Duration.ofSeconds(arguments.intOr("warmUp", 3, 0, 3_600)),
                 arguments.longOr("messages", DEFAULT_DRAINED, 1, Long.MAX_VALUE),
                 Path.of(arguments.text("dir").orElse(".")),
                 arguments.longOr("pid", 0, 0, Long.MAX_VALUE));
+    }
+
+    private static int topics(Arguments arguments, Load load, Way way, int queues) {
+        if (load == Load.TOPICS) {
+            return arguments.intOr("topics", DEFAULT_CREATED, 1, MAX_TOPICS);
+        }
+        int topics = arguments.intOr("topics", 1, 1, MAX_QUEUES / queues);
+        boolean onlySends = load == Load.PRODUCE || load == Load.BATCH || load == Load.SYNC;
+        if (topics > 1 && !(onlySends && way == Way.RAW)) {
+            throw new UsageProblem(
+                    "--topics needs --load topics, or --load produce, batch or sync with --via raw");
+        }
+        return topics;
     }
 
     private static int defaultWindow(Load load, Way way) {

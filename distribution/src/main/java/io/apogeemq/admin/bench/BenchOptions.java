@@ -14,7 +14,9 @@ import java.time.Duration;
  * @param credentials sign all requests
  * @param tls of all connections
  * @param topic created if missing
- * @param queues number of queues of the topic
+ * @param topics number of topics; if several, {@code topic} begins their names
+ * @param keepsTopics whether several topics stay after the load
+ * @param queues number of queues of each topic
  * @param bodyBytes body size of each message
  * @param connections raw: sockets, each with its own thread
  * @param window requests in flight per connection
@@ -33,6 +35,8 @@ record BenchOptions(
         Credentials credentials,
         ClientTls tls,
         String topic,
+        int topics,
+        boolean keepsTopics,
         int queues,
         int bodyBytes,
         int connections,
@@ -69,6 +73,8 @@ record BenchOptions(
          * Sends at a fixed rate, received by long polling; latency counts from the scheduled send.
          */
         E2E,
+        /** Topics that are created one after the other; each counts as a message. */
+        TOPICS,
         /** Sequential fsyncs of a file, without a broker. */
         DISK
     }

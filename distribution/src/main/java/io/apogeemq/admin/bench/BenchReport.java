@@ -62,13 +62,18 @@ record BenchReport(
         return latencies.getValueAtPercentile(percentile) / NANOS_PER_MICRO;
     }
 
+    private String unit() {
+        return options.load() == BenchOptions.Load.TOPICS ? "topics" : "messages";
+    }
+
     void print(PrintStream out) {
         out.printf(
                 Locale.ROOT,
-                "%s via %s: %,d messages in %.2f s = %,.0f/s%s%n",
+                "%s via %s: %,d %s in %.2f s = %,.0f/s%s%n",
                 options.load().name().toLowerCase(Locale.ROOT),
                 options.way().name().toLowerCase(Locale.ROOT),
                 messages,
+                unit(),
                 seconds,
                 messagesPerSecond(),
                 failures == 0
@@ -81,8 +86,9 @@ record BenchReport(
         if (!Double.isNaN(brokerCpuSeconds)) {
             out.printf(
                     Locale.ROOT,
-                    "broker: %.2f CPU s per million messages, %.0f MiB anonymous memory%n",
+                    "broker: %.2f CPU s per million %s, %.0f MiB anonymous memory%n",
                     perMillion(brokerCpuSeconds),
+                    unit(),
                     brokerAnonymousBytes / 1048576.0);
         }
         if (!Double.isNaN(clientCpuSeconds)) {
@@ -116,6 +122,7 @@ record BenchReport(
                 .member("load", options.load().name())
                 .member("way", options.way().name())
                 .member("bodyBytes", options.bodyBytes())
+                .member("topics", options.topics())
                 .member("queues", options.queues())
                 .member("connections", options.connections())
                 .member("window", options.window())

@@ -1,6 +1,7 @@
 package io.apogeemq.admin.bench;
 
 import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
@@ -9,21 +10,25 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
+import io.apogeemq.remoting.protocol.namesrv.DeleteTopicInNamesrvRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.protocol.offset.GetMaxOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.OffsetResponseHeader;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.topic.CreateTopicRequestHeader;
+import io.apogeemq.remoting.protocol.topic.DeleteTopicRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicConfigList;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 
 /**
- * The broker under load, found through the NameServer. Creates the topic.
+ * The broker under load, found through the NameServer.
  *
  * <p>Errors: {@link CommandFailed} names the request and the server.
  */
@@ -47,7 +52,6 @@ final class BenchTarget implements AutoCloseable {
                         .signingWith(options.credentials());
         try {
             this.address = findMaster();
-            createTopic();
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -110,12 +114,13 @@ final class BenchTarget implements AutoCloseable {
                         + options.nameServers());
     }
 
-    private void createTopic() {
+    /** Creates a topic as {@code updateTopic} does. */
+    void createTopic(String topic) {
         call(
                         address,
                         RequestCode.UPDATE_AND_CREATE_TOPIC,
                         new CreateTopicRequestHeader(
-                                options.topic(),
+                                topic,
                                 "TBW102",
                                 options.queues(),
                                 options.queues(),
@@ -128,14 +133,51 @@ final class BenchTarget implements AutoCloseable {
                 .release();
     }
 
-    private RemotingCommand call(String server, int code, CommandHeader header) {
-        RemotingCommand response;
+    /** Creates topics with one request; false if the broker refuses that, as older ones do. */
+    boolean createTopics(List<String> topics) {
+        int queues = options.queues();
+        var list =
+                new TopicConfigList(
+                        topics.stream()
+                                .map(it -> TopicConfig.of(it, queues, queues, READ_AND_WRITE))
+                                .toList());
+        RemotingCommand response =
+                exchange(
+                        address,
+                        RemotingCommand.request(
+                                RequestCode.UPDATE_AND_CREATE_TOPIC_LIST,
+                                CommandHeader.EMPTY,
+                                list.toJson()));
+        boolean isDone = response.code() == ResponseCode.SUCCESS;
+        response.release();
+        return isDone;
+    }
+
+    /** Deletes a topic as {@code deleteTopic} does. */
+    void deleteTopic(String topic) {
+        call(address, RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicRequestHeader(topic))
+                .release();
+        for (String nameServer : options.nameServers().split(";")) {
+            call(
+                            nameServer.trim(),
+                            RequestCode.DELETE_TOPIC_IN_NAMESRV,
+                            new DeleteTopicInNamesrvRequestHeader(topic, ""))
+                    .release();
+        }
+    }
+
+    private RemotingCommand exchange(String server, RemotingCommand request) {
+        int code = request.code();
         try {
-            response = client.call(server, RemotingCommand.request(code, header), TIMEOUT).join();
+            return client.call(server, request, TIMEOUT).join();
         } catch (CompletionException e) {
             throw new CommandFailed(
                     "request " + code + " to '" + server + "': " + e.getCause().getMessage());
         }
+    }
+
+    private RemotingCommand call(String server, int code, CommandHeader header) {
+        RemotingCommand response = exchange(server, RemotingCommand.request(code, header));
         if (response.code() != ResponseCode.SUCCESS) {
             String remark = response.remark();
             response.release();

@@ -1,11 +1,14 @@
 package io.apogeemq.admin.bench;
 
+import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.bench.RawFrames.Template;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
@@ -20,6 +23,7 @@ final class RawProduce implements LoadRun {
 
     private final BenchOptions options;
     private final InetSocketAddress broker;
+    private final List<String> topics;
     private final Meter meter;
     private final LoadThreads threads;
     private final List<RawConnection> connections = new ArrayList<>();
@@ -27,9 +31,9 @@ final class RawProduce implements LoadRun {
     private final DueTimes dueTimes; // null: messages have none
     private final int messagesEach;
 
-    /** Sends until closed. */
-    RawProduce(BenchOptions options, InetSocketAddress broker, Meter meter) {
-        this(options, broker, meter, Long.MAX_VALUE);
+    /** Sends to these topics until closed. */
+    RawProduce(BenchOptions options, InetSocketAddress broker, Meter meter, List<String> topics) {
+        this(options, broker, meter, topics, Long.MAX_VALUE, null);
     }
 
     /** Sends {@code requests} requests. */
@@ -44,6 +48,17 @@ final class RawProduce implements LoadRun {
             Meter meter,
             long requests,
             DueTimes dueTimes) {
+        this(options, broker, meter, List.of(options.topic()), requests, dueTimes);
+    }
+
+    private RawProduce(
+            BenchOptions options,
+            InetSocketAddress broker,
+            Meter meter,
+            List<String> topics,
+            long requests,
+            DueTimes dueTimes) {
+        this.topics = topics;
         this.dueTimes = dueTimes;
         this.options = options;
         this.broker = broker;
@@ -60,11 +75,14 @@ final class RawProduce implements LoadRun {
 
     @Override
     public void start() throws IOException {
+        List<Template> templates = templates();
+        // Connections that send to the same queues at the same time would share the broker's
+        // caches.
+        int apart = topics.size() == 1 ? 1 : Math.max(1, templates.size() / options.connections());
         for (int i = 0; i < options.connections(); i++) {
             RawConnection connection = new RawConnection(broker, options.tls());
             connections.add(connection);
-            List<Template> templates = templates();
-            int first = i;
+            int first = i * apart;
             if (isPaced()) {
                 startPaced(connection, templates, first);
             } else {
@@ -76,20 +94,33 @@ final class RawProduce implements LoadRun {
     private List<Template> templates() {
         byte[] body = new byte[options.bodyBytes()];
         List<Template> templates = new ArrayList<>();
-        for (int queue = 0; queue < options.queues(); queue++) {
-            templates.add(
-                    switch (options.load()) {
-                        case DELAYED -> RawFrames.sendDelayed(options.topic(), queue, body);
-                        case TIMED, BURST -> RawFrames.sendTimed(options.topic(), queue, body);
-                        case BATCH, DRAIN ->
-                                RawFrames.batch(options.topic(), queue, body, messagesEach);
-                        default -> RawFrames.send(options.topic(), queue, body);
-                    });
+        long bytes = (long) template(topics.get(0), 0, body).bytes().length * options.queues();
+        if (topics.size() > 1 && bytes * topics.size() > Runtime.getRuntime().maxMemory() / 2) {
+            throw new CommandFailed(
+                    "a request for each queue does not fit into the heap;"
+                            + " lower --topics, --queues, --size or --batch");
+        }
+        for (String topic : topics) {
+            for (int queue = 0; queue < options.queues(); queue++) {
+                templates.add(template(topic, queue, body));
+            }
+        }
+        if (topics.size() > 1) {
+            Collections.shuffle(templates, new Random(1)); // as from independent producers
         }
         if (!isPaced() && dueTimes == null) { // the others are signed after each patch
             templates.replaceAll(new FrameSigner(options.credentials())::sign);
         }
         return templates;
+    }
+
+    private Template template(String topic, int queue, byte[] body) {
+        return switch (options.load()) {
+            case DELAYED -> RawFrames.sendDelayed(topic, queue, body);
+            case TIMED, BURST -> RawFrames.sendTimed(topic, queue, body);
+            case BATCH, DRAIN -> RawFrames.batch(topic, queue, body, messagesEach);
+            default -> RawFrames.send(topic, queue, body);
+        };
     }
 
     private boolean isPaced() {
