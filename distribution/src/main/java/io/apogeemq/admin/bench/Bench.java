@@ -2,6 +2,7 @@ package io.apogeemq.admin.bench;
 
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.bench.BenchOptions.Load;
+import io.apogeemq.admin.bench.BenchReport.CpuSeconds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -62,7 +63,7 @@ final class Bench {
     private BenchReport create(BenchTopics topics, ProcessCpu broker) {
         Meter meter = new Meter();
         Ticker ticker = new Ticker(meter);
-        CpuSeconds before = cpuSeconds(broker);
+        Readings before = read(broker);
         long end = System.nanoTime() + options.duration().toNanos();
         meter.start();
         while (!topics.areCreated() && System.nanoTime() - end < 0) {
@@ -85,10 +86,10 @@ final class Bench {
             for (LoadRun run : runs) {
                 run.start();
             }
-            warmUp(target, meter, runs);
-            CpuSeconds before = cpuSeconds(broker);
+            warmUp(target, broker, meter, runs);
             OptionalLong forcesBefore = target.forces();
             meter.start();
+            Readings before = read(broker); // after the meter, as at the end: the delays cancel out
             watch(new Ticker(meter), options.duration(), runs);
             meter.stop();
             BenchReport report = report(meter, broker, before);
@@ -107,16 +108,24 @@ final class Bench {
      * Also sends the broker the requests made when measuring starts; otherwise their first use
      * would trigger JIT compilation during the measurement.
      */
-    private void warmUp(BenchTarget target, Meter meter, List<LoadRun> runs) throws IOException {
+    private void warmUp(BenchTarget target, ProcessCpu broker, Meter meter, List<LoadRun> runs) throws IOException {
         Ticker ticker = new Ticker(meter);
-        long end = System.nanoTime() + options.warmUp().toNanos();
-        for (long left = options.warmUp().toNanos(); left > 0; left = end - System.nanoTime()) {
-            watch(ticker, Duration.ofNanos(Math.min(left, PROGRESS_NANOS)), runs);
+        WarmUp warmUp = beginWarmUp(broker);
+        while (!warmUp.isOver()) {
+            long nanos = Math.min(warmUp.left().toNanos(), PROGRESS_NANOS);
+            watch(ticker, Duration.ofNanos(nanos), runs);
             target.forces();
             if (runs.stream().anyMatch(LoadRun::isFinished)) {
                 return; // a client has failed
             }
         }
+    }
+
+    private WarmUp beginWarmUp(ProcessCpu broker) {
+        return new WarmUp(
+                options.warmUp(),
+                options.warmsUpUntilCompiled() ? List.of(broker::read, own::read) : List.of(),
+                System::nanoTime);
     }
 
     private BenchReport disk() throws IOException {
@@ -172,9 +181,9 @@ final class Bench {
             throw new CommandFailed("can't store the messages to drain: " + stored.firstFailure());
         }
         awaitVisible(target, from, stored.total());
-        warmUpDrains(target, from, stored.total());
+        warmUpDrains(target, broker, from, stored.total());
         Meter meter = new Meter();
-        CpuSeconds before = cpuSeconds(broker);
+        Readings before = read(broker);
         try (LoadRun drain = drainRun(target, meter, from, stored.total())) {
             meter.start();
             drain.start();
@@ -188,7 +197,7 @@ final class Bench {
     private BenchReport delayed(BenchTarget target, ProcessCpu broker) throws IOException {
         sendAndAwaitDelivery(target, new Meter());
         Meter meter = new Meter();
-        CpuSeconds before = cpuSeconds(broker);
+        Readings before = read(broker);
         meter.start();
         sendAndAwaitDelivery(target, meter);
         meter.stop();
@@ -198,7 +207,7 @@ final class Bench {
     /** Sends messages with a delivery time, and measures how late a consumer gets them. */
     private BenchReport timed(BenchTarget target, ProcessCpu broker) throws IOException {
         Meter meter = new Meter();
-        CpuSeconds before = cpuSeconds(broker);
+        Readings before = read(broker);
         try (LoadRun consumer =
                 new RawConsume(options, target.broker(), meter, false, target.maxOffsets())) {
             consumer.start();
@@ -240,13 +249,13 @@ final class Bench {
     }
 
     /** Drains the same messages repeatedly during the warm-up, without measuring. */
-    private void warmUpDrains(BenchTarget target, long[] from, long messages) throws IOException {
-        long end = System.nanoTime() + options.warmUp().toNanos();
-        while (System.nanoTime() - end < 0) {
+    private void warmUpDrains(BenchTarget target, ProcessCpu broker, long[] from, long messages) throws IOException {
+        WarmUp warmUp = beginWarmUp(broker);
+        while (!warmUp.isOver()) {
             Meter unmeasured = new Meter();
-            try (LoadRun warmUp = drainRun(target, unmeasured, from, messages)) {
-                warmUp.start();
-                await(warmUp, unmeasured, "warming up");
+            try (LoadRun drain = drainRun(target, unmeasured, from, messages)) {
+                drain.start();
+                await(drain, unmeasured, "warming up");
             }
         }
     }
@@ -278,30 +287,28 @@ final class Bench {
                 meter.seconds(),
                 meter.failures(),
                 meter.firstFailure(),
-                cpu.broker(),
-                cpu.client(),
+                cpu,
                 anonymousBytes,
                 OptionalLong.empty(),
                 meter.latencies());
     }
 
-    private BenchReport report(Meter meter, ProcessCpu broker, CpuSeconds before) {
-        CpuSeconds now = cpuSeconds(broker);
+    private BenchReport report(Meter meter, ProcessCpu broker, Readings before) {
+        Readings now = read(broker);
         CpuSeconds used =
-                new CpuSeconds(now.broker() - before.broker(), now.client() - before.client());
+                new CpuSeconds(
+                        now.broker().secondsSince(before.broker()),
+                        now.broker().compilerSecondsSince(before.broker()),
+                        now.client().secondsSince(before.client()));
         return reportOf(options, meter, used, broker.anonymousBytes().orElse(-1));
     }
 
-    private CpuSeconds cpuSeconds(ProcessCpu broker) {
-        return new CpuSeconds(
-                broker.seconds().orElse(Double.NaN),
-                isRaw() ? Double.NaN : own.seconds().orElse(Double.NaN));
+    private Readings read(ProcessCpu broker) {
+        return new Readings(broker.read(), isRaw() ? CpuReading.UNKNOWN : own.read());
     }
 
-    /** CPU time of both sides; NaN if unknown, or if there is no client library to measure. */
-    private record CpuSeconds(double broker, double client) {
-        static final CpuSeconds UNKNOWN = new CpuSeconds(Double.NaN, Double.NaN);
-    }
+    /** Of both sides; the client's is unknown if there is no client library to measure. */
+    private record Readings(CpuReading broker, CpuReading client) {}
 
     private void watch(Ticker ticker, Duration time, List<LoadRun> runs) {
         long end = System.nanoTime() + time.toNanos();

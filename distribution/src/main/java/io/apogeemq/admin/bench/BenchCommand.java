@@ -99,6 +99,7 @@ public final class BenchCommand {
                 .addOption(
                         OptionTexts.value(
                                 "warmUp", "seconds of warm-up with the same load (default 3)"))
+.addOption(OptionTexts.flag(null, "untilCompiled", "end the warm-up early, when the JIT compilers of the broker and of this command have gone quiet; needs a broker on this machine"))
                 .addOption(
                         OptionTexts.value(
                                 "messages", "drain, delayed: messages to send (default 1000000)"))
@@ -165,6 +166,7 @@ public final class BenchCommand {
                                 1,
                                 86_400)),
                 Duration.ofSeconds(arguments.intOr("warmUp", 3, 0, 3_600)),
+                arguments.has("untilCompiled"),
                 arguments.longOr("messages", DEFAULT_DRAINED, 1, Long.MAX_VALUE),
                 Path.of(arguments.text("dir").orElse(".")),
                 arguments.longOr("pid", 0, 0, Long.MAX_VALUE));

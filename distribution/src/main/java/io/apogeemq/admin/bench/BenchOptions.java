@@ -24,6 +24,7 @@ import java.time.Duration;
  * @param ratePerSecond total requests per second; 0: as fast as the window allows
  * @param duration measured time, or time limit of a drain
  * @param warmUp duration of the warm-up with the same load
+ * @param warmsUpUntilCompiled whether the warm-up ends early, when the JIT compilers have gone quiet
  * @param messages drain, delayed: number of messages to send
  * @param directory disk: directory of the test file
  * @param brokerPid process id of the broker; 0: the process that listens on its port
@@ -45,6 +46,7 @@ record BenchOptions(
         double ratePerSecond,
         Duration duration,
         Duration warmUp,
+        boolean warmsUpUntilCompiled,
         long messages,
         Path directory,
         long brokerPid) {

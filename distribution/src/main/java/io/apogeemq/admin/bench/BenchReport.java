@@ -10,8 +10,6 @@ import org.HdrHistogram.Histogram;
 /**
  * The results of a load, and the broker's resource usage.
  *
- * @param brokerCpuSeconds CPU time during the measurement; NaN if the broker is on another machine
- * @param clientCpuSeconds CPU time of this process, if it uses the client library; else NaN
  * @param brokerAnonymousBytes resident anonymous memory at the end; -1 if unknown
  * @param forces log fsyncs during the measurement, if the broker counts them
  */
@@ -21,14 +19,28 @@ record BenchReport(
         double seconds,
         long failures,
         String firstFailure,
-        double brokerCpuSeconds,
-        double clientCpuSeconds,
+        CpuSeconds cpu,
         long brokerAnonymousBytes,
         OptionalLong forces,
         Histogram latencies)
         implements JsonBody {
 
     private static final double NANOS_PER_MICRO = 1_000.0;
+
+    /**
+     * CPU time during the measurement.
+     *
+     * @param broker NaN if the broker is on another machine
+     * @param brokerCompiler the part of it that went to the JIT compilers
+     * @param client of this process, if it uses the client library; else NaN
+     */
+    record CpuSeconds(double broker, double brokerCompiler, double client) {
+        static final CpuSeconds UNKNOWN = new CpuSeconds(Double.NaN, 0, Double.NaN);
+
+        double compilerPercent() {
+            return broker > 0 ? 100 * brokerCompiler / broker : 0;
+        }
+    }
 
     double messagesPerSecond() {
         return messages / seconds;
@@ -46,8 +58,7 @@ record BenchReport(
                 seconds,
                 failures,
                 firstFailure,
-                brokerCpuSeconds,
-                clientCpuSeconds,
+                cpu,
                 brokerAnonymousBytes,
                 OptionalLong.of(counted),
                 latencies);
@@ -83,19 +94,19 @@ record BenchReport(
                                 ", %,d FAILED, the first: %s",
                                 failures,
                                 firstFailure));
-        if (!Double.isNaN(brokerCpuSeconds)) {
+        if (!Double.isNaN(cpu.broker())) {
             out.printf(
                     Locale.ROOT,
-                    "broker: %.2f CPU s per million %s, %.0f MiB anonymous memory%n",
-                    perMillion(brokerCpuSeconds),
+                    "broker: %.2f CPU s per million %s, %.0f MiB anonymous memory; %.0f %% of the CPU time for JIT compilers%n",
+                    perMillion(cpu.broker()),
                     unit(),
-                    brokerAnonymousBytes / 1048576.0);
+                    brokerAnonymousBytes / 1048576.0, cpu.compilerPercent());
         }
-        if (!Double.isNaN(clientCpuSeconds)) {
+        if (!Double.isNaN(cpu.client())) {
             out.printf(
                     Locale.ROOT,
                     "client: %.2f CPU s per million messages%n",
-                    perMillion(clientCpuSeconds));
+                    perMillion(cpu.client()));
         }
         if (forces.orElse(0) > 0) {
             out.printf(
@@ -132,12 +143,13 @@ record BenchReport(
                 .member("seconds", seconds)
                 .member("messagesPerSecond", messagesPerSecond())
                 .member("failures", failures);
-        if (!Double.isNaN(brokerCpuSeconds)) {
-            out.member("brokerCpuSecondsPerMillion", perMillion(brokerCpuSeconds))
+        if (!Double.isNaN(cpu.broker())) {
+            out.member("brokerCpuSecondsPerMillion", perMillion(cpu.broker()))
+                    .member("brokerCompilerPercent", cpu.compilerPercent())
                     .member("brokerAnonymousBytes", brokerAnonymousBytes);
         }
-        if (!Double.isNaN(clientCpuSeconds)) {
-            out.member("clientCpuSecondsPerMillion", perMillion(clientCpuSeconds));
+        if (!Double.isNaN(cpu.client())) {
+            out.member("clientCpuSecondsPerMillion", perMillion(cpu.client()));
         }
         if (forces.orElse(0) > 0) {
             out.member("forces", forces.getAsLong()).member("messagesPerForce", messagesPerForce());

@@ -1,11 +1,16 @@
 package io.apogeemq.admin.bench;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.apogeemq.admin.bench.CpuReading.ThreadTime;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
-import java.util.OptionalDouble;
+import java.util.Map;
 import java.util.OptionalLong;
 
 /**
@@ -79,19 +84,41 @@ final class ProcessCpu {
         return pid;
     }
 
-    /** User and system time in seconds. */
-    OptionalDouble seconds() {
+    /** User and system time so far. */
+    CpuReading read() {
         if (pid.isEmpty()) {
-            return OptionalDouble.empty();
+            return CpuReading.UNKNOWN;
         }
+        Path process = PROC.resolve(Long.toString(pid.getAsLong()));
         try {
-            String stat = Files.readString(PROC.resolve(pid.getAsLong() + "/stat"));
+            String stat = Files.readString(process.resolve("stat"), ISO_8859_1);
             String[] columns = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-            return OptionalDouble.of(
-                    (Long.parseLong(columns[11]) + Long.parseLong(columns[12])) / TICKS_PER_SECOND);
-        } catch (IOException e) {
-            return OptionalDouble.empty();
+            long ticks = Long.parseLong(columns[11]) + Long.parseLong(columns[12]);
+            return new CpuReading(ticks / TICKS_PER_SECOND, threadsOf(process));
+        } catch (IOException | DirectoryIteratorException e) {
+            return CpuReading.UNKNOWN;
         }
+    }
+
+    private static Map<String, ThreadTime> threadsOf(Path process) throws IOException {
+        Map<String, ThreadTime> times = new HashMap<>();
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(process.resolve("task"))) {
+            for (Path thread : threads) {
+                try {
+                    String name = Files.readString(thread.resolve("comm"), ISO_8859_1);
+                    String[] nanos = Files.readString(thread.resolve("schedstat")).split(" ");
+                    times.put(
+                            thread.getFileName().toString(),
+                            new ThreadTime(
+                                    name.contains("Compiler"), // "C2 CompilerThre"
+                                    Long.parseLong(nanos[0]),
+                                    Long.parseLong(nanos[1])));
+                } catch (IOException e) {
+                    // the thread has ended, or this kernel keeps no such times
+                }
+            }
+        }
+        return Map.copyOf(times);
     }
 
     /** Resident anonymous memory in bytes. */
