@@ -18,7 +18,7 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /** A store in a temporary directory, and messages of the usual size, for benchmarks. */
-final class BenchmarkStore implements AutoCloseable {
+public final class BenchmarkStore implements AutoCloseable {
 
     static final String TOPIC = "BenchmarkTopic";
     private static final HostAddress HOST = HostAddress.of(new byte[] {10, 0, 0, 1}, 10911);
@@ -42,7 +42,7 @@ final class BenchmarkStore implements AutoCloseable {
         }
     }
 
-    static BenchmarkStore started() {
+    public static BenchmarkStore started() {
         return started(true);
     }
 
@@ -74,7 +74,7 @@ final class BenchmarkStore implements AutoCloseable {
         }
     }
 
-    MessageStore store() {
+    public MessageStore store() {
         return store;
     }
 
@@ -89,7 +89,7 @@ final class BenchmarkStore implements AutoCloseable {
         return request(queueId, properties);
     }
 
-    static AppendRequest request(int queueId) {
+    public static AppendRequest request(int queueId) {
         return request(queueId, PROPERTIES);
     }
 
@@ -112,7 +112,7 @@ final class BenchmarkStore implements AutoCloseable {
                 properties.length);
     }
 
-    static BatchAppendRequest batch(int count) {
+    public static BatchAppendRequest batch(int count) {
         ByteBuffer encoded = ByteBuffer.allocateDirect(count * (22 + 128 + PROPERTIES.length));
         for (int i = 0; i < count; i++) {
             encoded.putInt(22 + 128 + PROPERTIES.length).putInt(0).putInt(0).putInt(0);

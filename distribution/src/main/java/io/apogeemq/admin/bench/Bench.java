@@ -108,7 +108,8 @@ final class Bench {
      * Also sends the broker the requests made when measuring starts; otherwise their first use
      * would trigger JIT compilation during the measurement.
      */
-    private void warmUp(BenchTarget target, ProcessCpu broker, Meter meter, List<LoadRun> runs) throws IOException {
+    private void warmUp(BenchTarget target, ProcessCpu broker, Meter meter, List<LoadRun> runs)
+            throws IOException {
         Ticker ticker = new Ticker(meter);
         WarmUp warmUp = beginWarmUp(broker);
         while (!warmUp.isOver()) {
@@ -249,7 +250,8 @@ final class Bench {
     }
 
     /** Drains the same messages repeatedly during the warm-up, without measuring. */
-    private void warmUpDrains(BenchTarget target, ProcessCpu broker, long[] from, long messages) throws IOException {
+    private void warmUpDrains(BenchTarget target, ProcessCpu broker, long[] from, long messages)
+            throws IOException {
         WarmUp warmUp = beginWarmUp(broker);
         while (!warmUp.isOver()) {
             Meter unmeasured = new Meter();

@@ -99,7 +99,11 @@ public final class BenchCommand {
                 .addOption(
                         OptionTexts.value(
                                 "warmUp", "seconds of warm-up with the same load (default 3)"))
-.addOption(OptionTexts.flag(null, "untilCompiled", "end the warm-up early, when the JIT compilers of the broker and of this command have gone quiet; needs a broker on this machine"))
+                .addOption(
+                        OptionTexts.flag(
+                                null,
+                                "untilCompiled",
+                                "end the warm-up early, when the JIT compilers of the broker and of this command have gone quiet; needs a broker on this machine"))
                 .addOption(
                         OptionTexts.value(
                                 "messages", "drain, delayed: messages to send (default 1000000)"))

@@ -100,7 +100,8 @@ record BenchReport(
                     "broker: %.2f CPU s per million %s, %.0f MiB anonymous memory; %.0f %% of the CPU time for JIT compilers%n",
                     perMillion(cpu.broker()),
                     unit(),
-                    brokerAnonymousBytes / 1048576.0, cpu.compilerPercent());
+                    brokerAnonymousBytes / 1048576.0,
+                    cpu.compilerPercent());
         }
         if (!Double.isNaN(cpu.client())) {
             out.printf(

@@ -55,7 +55,8 @@ final class WarmUp {
         for (int i = 0; i < readings.size(); i++) {
             CpuReading now = readings.get(i);
             if (now.threads().isEmpty()
-                    || now.compilerBusySecondsSince(before.get(i)) > QUIET_SHARE * lookNanos / 1e9) {
+                    || now.compilerBusySecondsSince(before.get(i))
+                            > QUIET_SHARE * lookNanos / 1e9) {
                 return false;
             }
         }

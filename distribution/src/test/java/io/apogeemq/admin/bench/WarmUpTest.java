@@ -27,7 +27,8 @@ class WarmUpTest {
 
     @Test
     void takesItsWholeTimeIfAProcessCannotBeSeen() {
-        assertEquals(LIMIT_SECONDS, secondsOf(List.of(compilingUntil(0), () -> CpuReading.UNKNOWN)));
+        assertEquals(
+                LIMIT_SECONDS, secondsOf(List.of(compilingUntil(0), () -> CpuReading.UNKNOWN)));
     }
 
     @Test

@@ -1,0 +1,107 @@
+package io.apogeemq.store.commitlog;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.apogeemq.store.BenchmarkStore;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.append.AppendReceipt;
+import io.apogeemq.store.append.AppendRequest;
+import io.apogeemq.store.append.BatchAppendRequest;
+import io.apogeemq.store.append.BatchOutcome;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.function.BooleanSupplier;
+
+/**
+ * How long a message holds each of the two locks of {@link LogEnd}, when one thread appends. The
+ * append lock is charged with staging less encoding, the write lock with publishing. Both include
+ * a little work outside the lock.
+ *
+ * <p>A command, used by {@code measure-serial-share}: the arguments are {@code produce} or {@code
+ * batch}, and the number of messages. It prints the two medians in microseconds a message.
+ */
+final class LockTimes {
+    private static final int MESSAGES_PER_WRITE = 64; // what one read of a busy connection brings
+    private static final int MESSAGES_PER_BATCH = 32;
+    private static final int MOST_BEHIND_BYTES = 1 << 20;
+
+    private final MessageStore store;
+    private final int requestsPerWrite;
+    private final BooleanSupplier encode;
+    private final BooleanSupplier stage;
+
+    private LockTimes(
+            MessageStore store,
+            int requestsPerWrite,
+            BooleanSupplier encode,
+            BooleanSupplier stage) {
+        this.store = store;
+        this.requestsPerWrite = requestsPerWrite;
+        this.encode = encode;
+        this.stage = stage;
+    }
+
+    private static LockTimes ofSingles(MessageStore store) {
+        AppendRequest request = BenchmarkStore.request(0);
+        byte[] topic = request.topic().getBytes(UTF_8);
+        RecordWriter writer = new RecordWriter(true);
+        AppendReceipt receipt = new AppendReceipt();
+        return new LockTimes(
+                store,
+                MESSAGES_PER_WRITE,
+                () -> writer.compose(request, topic),
+                () -> {
+                    store.stage(request, receipt);
+                    return receipt.isStored();
+                });
+    }
+
+    private static LockTimes ofBatches(MessageStore store) {
+        BatchAppendRequest request = BenchmarkStore.batch(MESSAGES_PER_BATCH);
+        byte[] topic = request.topic().getBytes(UTF_8);
+        BatchWriter writer = new BatchWriter(true);
+        return new LockTimes(
+                store,
+                MESSAGES_PER_WRITE / MESSAGES_PER_BATCH,
+                () -> writer.compose(request, topic, Integer.MAX_VALUE, Integer.MAX_VALUE),
+                () -> store.stageBatch(request) instanceof BatchOutcome.Appended);
+    }
+
+    private String measure(int messages) {
+        long[] appendNanos = new long[messages / MESSAGES_PER_WRITE];
+        long[] writeNanos = new long[appendNanos.length];
+        for (int i = 0; i < appendNanos.length; i++) {
+            appendNanos[i] = nanosOf(stage) - nanosOf(encode);
+            long since = System.nanoTime();
+            store.publish();
+            writeNanos[i] = System.nanoTime() - since;
+            store.dispatched().reach(store.offsets().max() - MOST_BEHIND_BYTES).join();
+        }
+        return String.format(Locale.ROOT, "%.4f %.4f", micros(appendNanos), micros(writeNanos));
+    }
+
+    private long nanosOf(BooleanSupplier step) {
+        long since = System.nanoTime();
+        for (int i = 0; i < requestsPerWrite; i++) {
+            if (!step.getAsBoolean()) {
+                throw new IllegalStateException("a message was refused: " + store.troubles());
+            }
+        }
+        return System.nanoTime() - since;
+    }
+
+    /** The median of the second half; the first is the warm-up. */
+    private static double micros(long[] nanosOfWrites) {
+        int half = nanosOfWrites.length / 2;
+        Arrays.sort(nanosOfWrites, half, nanosOfWrites.length);
+        return nanosOfWrites[half + half / 2] / 1000.0 / MESSAGES_PER_WRITE;
+    }
+
+    public static void main(String[] arguments) {
+        try (BenchmarkStore bench = BenchmarkStore.started()) {
+            MessageStore store = bench.store();
+            LockTimes times = arguments[0].equals("batch") ? ofBatches(store) : ofSingles(store);
+            System.out.println(times.measure(Integer.parseInt(arguments[1])));
+        }
+    }
+}
