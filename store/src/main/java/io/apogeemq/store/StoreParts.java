@@ -227,6 +227,8 @@ final class StoreParts {
                         commitLog,
                         gate,
                         new ConfirmedFile(files, layout.confirmedFile(), opened.end()),
+                        reader::isInItsQueue,
+                        config.maxMessageBytes() + StoreConfig.MAX_RECORD_OVERHEAD_BYTES,
                         pipeline::written);
         watchTasks();
     }

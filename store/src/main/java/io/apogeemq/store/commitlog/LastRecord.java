@@ -25,31 +25,35 @@ public final class LastRecord {
     public long storeTimestamp(MappedFile file, int end, long absent) {
         probe.forget();
         ByteBuffer map = file.buffer();
-        int last = end - RecordLayout.MIN_RECORD_BYTES;
-        int least = Math.max(0, last - MAX_SEARCH_BYTES);
-        for (int at = last; at >= least && probe.canRead(file, at, 8); at--) {
+        int least = Math.max(0, end - MAX_SEARCH_BYTES);
+        int recordsEnd = end; // or where the filler begins
+        for (int at = end - RecordLayout.BLANK_BYTES;
+                at >= least && probe.canRead(file, at, 8);
+                at--) {
             int magic = map.getInt(at + RecordLayout.MAGIC);
+            // Only the last filler counts: a body may hold a record with another one behind it.
+            if (magic == RecordLayout.MAGIC_BLANK && recordsEnd == end && isFiller(file, at, end)) {
+                recordsEnd = at;
+            }
             boolean isRecord = magic == RecordLayout.MAGIC_V1 || magic == RecordLayout.MAGIC_V2;
-            if (isRecord && isLast(file, map, at, end)) {
+            if (isRecord && isLast(file, at, recordsEnd)) {
                 return probe.scanner().storeTimestamp();
             }
         }
         return absent;
     }
 
-    private boolean isLast(MappedFile file, ByteBuffer map, int at, int end) {
+    private static boolean isFiller(MappedFile file, int at, int end) {
+        return end == file.fileBytes()
+                && file.buffer().getInt(at + RecordLayout.TOTAL_SIZE) == end - at;
+    }
+
+    private boolean isLast(MappedFile file, int at, int end) {
         long limit = file.firstOffset() + end;
         if (probe.inspect(file, file.firstOffset() + at, limit) != RecordCheck.VALID) {
             return false;
         }
-        int behind = at + probe.scanner().recordBytes();
-        int room = end - behind;
-        return room == 0
-                || end == file.fileBytes()
-                        && (room < RecordLayout.BLANK_BYTES
-                                || probe.canRead(file, behind, RecordLayout.BLANK_BYTES)
-                                        && map.getInt(behind + RecordLayout.MAGIC)
-                                                == RecordLayout.MAGIC_BLANK
-                                        && map.getInt(behind + RecordLayout.TOTAL_SIZE) == room);
+        int room = end - at - probe.scanner().recordBytes();
+        return room == 0 || end == file.fileBytes() && room < RecordLayout.BLANK_BYTES;
     }
 }

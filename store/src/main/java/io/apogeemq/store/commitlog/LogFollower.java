@@ -170,7 +170,7 @@ public final class LogFollower {
             }
             if (next == Next.DAMAGE) {
                 damagedFrom = damagedFrom < 0 ? at : damagedFrom;
-                at++;
+                at += extent(at, start + at);
                 continue;
             }
             if (next == Next.INCOMPLETE) {
@@ -335,7 +335,12 @@ public final class LogFollower {
                         && scanner.inspect(bytes, at, at + size, physicalOffset, false)
                                 == RecordCheck.VALID;
         isSearching = !isFramed;
-        return isFramed ? size : 1;
+        return isFramed ? size : extent(at, physicalOffset);
+    }
+
+    /** Damaged bytes that are not searched. Damage behind a body shows only when that has come. */
+    private int extent(int at, long physicalOffset) {
+        return Math.min(RecordExtent.of(bytes, at, length, physicalOffset), length - at);
     }
 
     private int crcOf(int at, int count) {

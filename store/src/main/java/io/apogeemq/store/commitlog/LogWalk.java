@@ -206,7 +206,6 @@ public final class LogWalk implements AutoCloseable {
         rangeFrom = at;
         rangeFile = file;
         searchIndex = index;
-        searchAt = at + 1;
         zeros = 0;
         staleRecords = 0;
         sawBytes = check != RecordCheck.EMPTY;
@@ -220,6 +219,21 @@ public final class LogWalk implements AutoCloseable {
                                 window.index(window.end()),
                                 at,
                                 file.endOffset() - at);
+        searchAt = behind(file, at);
+    }
+
+    /** Where the search goes on behind a place that was just inspected, see {@link RecordExtent}. */
+    private long behind(LogFile file, long offset) throws IOException {
+        long position = offset - file.firstOffset();
+        long room = readable(file) - position;
+        if (room < RecordLayout.MIN_RECORD_BYTES) {
+            return offset + 1;
+        }
+        need(file, position, (int) Math.min(room, RecordExtent.MAX_HEADER_BYTES));
+        int extent =
+                RecordExtent.of(
+                        window.bytes(), window.index(position), window.index(window.end()), offset);
+        return offset + Math.min(extent, room);
     }
 
     private Step search() throws IOException {
@@ -282,7 +296,7 @@ public final class LogWalk implements AutoCloseable {
                     }
                     staleRecords++;
                 }
-                searchAt++;
+                searchAt = behind(file, searchAt);
                 return false; // the window may have moved
             }
             i++;

@@ -54,7 +54,7 @@ public final class RecordProbe {
             return RecordCheck.DAMAGED;
         }
         if (room >= RecordLayout.MIN_RECORD_BYTES
-                && isRecord(of.buffer(), position, physicalOffset)) {
+                && RecordExtent.beginsAt(of.buffer(), position, physicalOffset)) {
             int size = of.buffer().getInt(position + RecordLayout.TOTAL_SIZE);
             if (size > 0 && size <= room && !canRead(of, position, size)) {
                 return RecordCheck.DAMAGED;
@@ -82,16 +82,30 @@ public final class RecordProbe {
         }
         ByteBuffer map = of.buffer();
         int bornHost = RecordLayout.bornHostBytes(map.getInt(at + RecordLayout.SYS_FLAG));
-        return isRecord(map, at, physicalOffset)
+        return RecordExtent.beginsAt(map, at, physicalOffset)
                 ? map.getLong(at + RecordLayout.storeTimestamp(bornHost))
                 : absent;
     }
 
-    /** Whether a record header with this offset is at the position. */
-    private static boolean isRecord(ByteBuffer map, int position, long physicalOffset) {
-        int magic = map.getInt(position + RecordLayout.MAGIC);
-        return (magic == RecordLayout.MAGIC_V1 || magic == RecordLayout.MAGIC_V2)
-                && map.getLong(position + RecordLayout.PHYSICAL_OFFSET) == physicalOffset;
+    /**
+     * Where a search goes on if an offset has no valid record, see {@link RecordExtent}. The caller
+     * holds a lease of the file.
+     *
+     * @param limit end of the readable log in this file, exclusive
+     */
+    public long behindDamage(MappedFile of, long physicalOffset, long limit) {
+        int position = (int) (physicalOffset - of.firstOffset());
+        int room = (int) (limit - physicalOffset);
+        int head = Math.min(room, RecordExtent.MAX_HEADER_BYTES);
+        if (room < RecordLayout.MIN_RECORD_BYTES
+                || !canRead(of, position, head)
+                || !RecordExtent.beginsAt(of.buffer(), position, physicalOffset)) {
+            return physicalOffset + 1;
+        }
+        int size = of.buffer().getInt(position + RecordLayout.TOTAL_SIZE);
+        int known = size > head && size <= room && canRead(of, position, size) ? size : head;
+        int extent = RecordExtent.of(of.buffer(), position, position + known, physicalOffset);
+        return physicalOffset + Math.min(extent, room);
     }
 
     /**

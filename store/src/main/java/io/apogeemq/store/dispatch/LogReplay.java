@@ -84,7 +84,7 @@ public final class LogReplay {
                 return true;
             }
             boolean isFileEnd = check == RecordCheck.BLANK || end - at < Long.BYTES;
-            next = isFileEnd ? end : nextRecord(file, at + 1, end);
+            next = isFileEnd ? end : nextRecord(file, probe.behindDamage(file, at, end), end);
             return false;
         } finally {
             file.release();
@@ -114,14 +114,17 @@ public final class LogReplay {
     /** Offset of the next valid record in a file, or of the end of the search. */
     private long nextRecord(MappedFile file, long from, long fileLimit) {
         long limit = Math.min(fileLimit, from + SEARCH_BYTES);
-        for (long at = from; at < limit; at++) {
+        long at = from;
+        while (at < limit) {
             int position = (int) (at - file.firstOffset());
             if (!probe.canRead(file, position, 1)) {
-                at |= PAGE_BYTES - 1; // the whole page is unreadable
+                at = (at | (PAGE_BYTES - 1)) + 1; // the whole page is unreadable
             } else if (probe.inspect(file, at, fileLimit) == RecordCheck.VALID) {
                 return at;
+            } else {
+                at = probe.behindDamage(file, at, fileLimit);
             }
         }
-        return limit;
+        return Math.min(at, fileLimit);
     }
 }

@@ -290,7 +290,8 @@ public final class MessageReader {
         return isReal ? found : Optional.empty();
     }
 
-    private boolean isInItsQueue(RecordScanner record) {
+    /** Whether the entry that a record names points to it. */
+    public boolean isInItsQueue(RecordScanner record) {
         long physicalOffset = record.physicalOffset();
         long queueOffset = record.queueOffset();
         return queues.find(record.topic(), record.queueId())

@@ -1,6 +1,5 @@
 package io.apogeemq.store.replica;
 
-import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.store.StoreException;
 import io.apogeemq.store.append.WriteGate;
 import io.apogeemq.store.commitlog.CommitLog;
@@ -8,7 +7,6 @@ import io.apogeemq.store.commitlog.DamagedLog;
 import io.apogeemq.store.commitlog.LogFollower;
 import io.apogeemq.store.commitlog.RecordProbe;
 import io.apogeemq.store.commitlog.RecordScanner;
-import io.apogeemq.store.commitlog.RecordScanner.RecordCheck;
 import io.apogeemq.store.file.MappedFile;
 import io.apogeemq.store.file.MappedSlice;
 import java.io.IOException;
@@ -16,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.zip.CRC32;
 
 /**
@@ -28,13 +27,22 @@ public final class ReplicaLog {
     private final CommitLog commitLog;
     private final WriteGate gate;
     private final ConfirmedFile confirmed;
+    private final Predicate<RecordScanner> isInItsQueue;
+    private final int maxRecordBytes;
     private final Runnable onWritten;
     private final ReentrantLock lock = new ReentrantLock();
     private final LogFollower follower; // guarded by lock
 
     /** @param onWritten called when the end of the log has moved */
     public ReplicaLog(
-            CommitLog commitLog, WriteGate gate, ConfirmedFile confirmed, Runnable onWritten) {
+            CommitLog commitLog,
+            WriteGate gate,
+            ConfirmedFile confirmed,
+            Predicate<RecordScanner> isInItsQueue,
+            int maxRecordBytes,
+            Runnable onWritten) {
+        this.isInItsQueue = isInItsQueue;
+        this.maxRecordBytes = maxRecordBytes;
         this.confirmed = confirmed;
         this.commitLog = commitLog;
         this.gate = gate;
@@ -136,39 +144,21 @@ public final class ReplicaLog {
 
     /** The last intact record that ends at or below an offset; empty if the log has none there. */
     public Optional<RecordMark> lastRecord(long below) {
-        long limit = Math.min(below, commitLog.writtenOffset());
+        long written = commitLog.writtenOffset();
+        long limit = Math.min(below, written);
         List<MappedFile> files = commitLog.files().snapshot();
-        RecordProbe probe = new RecordProbe(new RecordScanner());
+        MarkSearch search = new MarkSearch(isInItsQueue, maxRecordBytes, written);
         for (int i = files.size() - 1; i >= 0; i--) {
             MappedFile file = files.get(i);
             if (file.firstOffset() < limit && file.tryLease()) {
                 try {
-                    Optional<RecordMark> last = lastRecord(file, limit, probe);
+                    Optional<RecordMark> last = search.last(file, limit);
                     if (last.isPresent()) {
                         return last;
                     }
                 } finally {
                     file.release();
                 }
-            }
-        }
-        return Optional.empty();
-    }
-
-    private static Optional<RecordMark> lastRecord(MappedFile file, long limit, RecordProbe probe) {
-        ByteBuffer map = file.buffer();
-        int end = (int) Math.min(file.fileBytes(), limit - file.firstOffset());
-        for (int at = end - RecordLayout.MIN_RECORD_BYTES; at >= 0; at--) {
-            if (!probe.canRead(file, at, RecordLayout.BLANK_BYTES)) {
-                continue;
-            }
-            int magic = map.getInt(at + RecordLayout.MAGIC);
-            if ((magic == RecordLayout.MAGIC_V1 || magic == RecordLayout.MAGIC_V2)
-                    && probe.inspect(file, file.firstOffset() + at, limit) == RecordCheck.VALID) {
-                int length = probe.scanner().recordBytes();
-                return Optional.of(
-                        new RecordMark(
-                                file.firstOffset() + at, length, crcOf(map.slice(at, length))));
             }
         }
         return Optional.empty();
@@ -206,7 +196,7 @@ public final class ReplicaLog {
         return end <= commitLog.writtenOffset() && lastRecord(end).equals(Optional.of(last));
     }
 
-    private static int crcOf(ByteBuffer bytes) {
+    static int crcOf(ByteBuffer bytes) {
         CRC32 crc = new CRC32();
         crc.update(bytes);
         return (int) crc.getValue();
