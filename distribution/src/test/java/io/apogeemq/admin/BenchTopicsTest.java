@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The loads of {@code bench} that use many topics. */
+/** The loads of {@code bench} that use many topics, or much memory. */
 class BenchTopicsTest {
     @TempDir static Path home;
     private static StandaloneServer server;
@@ -58,6 +58,15 @@ class BenchTopicsTest {
             assertDone(run("queryMsgByOffset -b broker-a -o 0 -i 0 -t " + topic));
             assertDone(run("queryMsgByOffset -b broker-a -o 0 -i 1 -t " + topic));
         }
+    }
+
+    @Test
+    void sendsRequestsThatAreLargerThanItsUsualBuffer() {
+        CommandLineRun run =
+                run(
+                        "bench --load drain -t Large --size 40000 --messages 32 -c 64 --warmUp 0 --output json");
+
+        assertEquals(32, json(run).requireLong("messages"), run::toString);
     }
 
     @Test

@@ -16,22 +16,31 @@ import java.time.Duration;
  */
 final class RawConnection implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 20;
+    private static final int ALL_BUFFERS_BYTES = 16 << 20; // of a load, in each direction
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
     private static final byte[] CODE = "{\"code\":".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] OPAQUE = "\"opaque\":".getBytes(StandardCharsets.US_ASCII);
 
     private final Link link;
-    private final ByteBuffer out = ByteBuffer.allocateDirect(BUFFER_BYTES);
+    private final ByteBuffer out;
     private final ByteBuffer nothing = ByteBuffer.allocateDirect(0);
-    private ByteBuffer in = ByteBuffer.allocateDirect(BUFFER_BYTES).limit(0);
+    private ByteBuffer in;
     private int frameAt; // of the current frame
     private int frameEnd;
 
     RawConnection(InetSocketAddress broker) throws IOException {
-        this(broker, ClientTls.OFF);
+        this(broker, ClientTls.OFF, 1, 0);
     }
 
-    RawConnection(InetSocketAddress broker, ClientTls tls) throws IOException {
+    /**
+     * @param connections of the load, which share the memory for buffers
+     * @param frameBytes of the largest frame to send
+     */
+    RawConnection(InetSocketAddress broker, ClientTls tls, int connections, int frameBytes)
+            throws IOException {
+        int share = Math.min(BUFFER_BYTES, ALL_BUFFERS_BYTES / connections);
+        out = ByteBuffer.allocateDirect(Math.max(share, frameBytes));
+        in = ByteBuffer.allocateDirect(share).limit(0);
         link = Link.open(broker, tls, CONNECT_TIMEOUT);
     }
 

@@ -49,7 +49,7 @@ final class RawConsume implements LoadRun {
     public void start() throws IOException {
         int sockets = Math.min(options.connections(), options.queues());
         for (int i = 0; i < sockets; i++) {
-            RawConnection connection = new RawConnection(broker, options.tls());
+            RawConnection connection = new RawConnection(broker, options.tls(), sockets, 0);
             connections.add(connection);
             int first = i;
             threads.start("bench-pull-" + i, () -> pull(connection, first, sockets));

@@ -19,7 +19,8 @@ import java.util.concurrent.locks.LockSupport;
  * each request at its scheduled time, and a reader measures latency from then.
  */
 final class RawProduce implements LoadRun {
-    private static final int RING = 1 << 20; // scheduled times of requests in flight, by opaque
+    private static final int MAX_RING = 1 << 20;
+    private static final int ALL_RINGS = 1 << 22;
 
     private final BenchOptions options;
     private final InetSocketAddress broker;
@@ -79,8 +80,12 @@ final class RawProduce implements LoadRun {
         // Connections that send to the same queues at the same time would share the broker's
         // caches.
         int apart = topics.size() == 1 ? 1 : Math.max(1, templates.size() / options.connections());
+        int frameBytes =
+                templates.stream().mapToInt(it -> it.bytes().length).max().orElseThrow()
+                        + new FrameSigner(options.credentials()).growthBytes();
         for (int i = 0; i < options.connections(); i++) {
-            RawConnection connection = new RawConnection(broker, options.tls());
+            RawConnection connection =
+                    new RawConnection(broker, options.tls(), options.connections(), frameBytes);
             connections.add(connection);
             int first = i * apart;
             if (isPaced()) {
@@ -123,13 +128,19 @@ final class RawProduce implements LoadRun {
         };
     }
 
+    /** For the times of a connection's requests in flight, by opaque; its length is a power of two. */
+    private long[] newRing() {
+        int share = Math.min(MAX_RING, ALL_RINGS / options.connections());
+        return new long[Integer.highestOneBit(Math.max(share, 4 * options.window()))];
+    }
+
     private boolean isPaced() {
         return options.ratePerSecond() > 0 && dueTimes == null;
     }
 
     private void keepWindowFull(RawConnection connection, List<Template> templates, int first)
             throws IOException {
-        long[] sentAt = new long[RING];
+        long[] sentAt = newRing();
         FrameSigner signer = new FrameSigner(options.credentials());
         int inFlight = 0;
         long next = first;
@@ -145,7 +156,7 @@ final class RawProduce implements LoadRun {
                     break;
                 }
                 int opaque = RawFrames.opaque(next++);
-                sentAt[opaque & (RING - 1)] = now;
+                sentAt[opaque & (sentAt.length - 1)] = now;
                 if (dueTimes == null) {
                     template.put(connection.out(), opaque);
                 } else {
@@ -178,7 +189,7 @@ final class RawProduce implements LoadRun {
             answers++;
             if (connection.code() == 0) {
                 meter.done(messagesEach);
-                meter.latency(now - since[connection.opaque() & (RING - 1)]);
+                meter.latency(now - since[connection.opaque() & (since.length - 1)]);
             } else {
                 meter.failed(connection.header());
             }
@@ -187,7 +198,7 @@ final class RawProduce implements LoadRun {
     }
 
     private void startPaced(RawConnection connection, List<Template> templates, int first) {
-        long[] dueAt = new long[RING];
+        long[] dueAt = newRing();
         long intervalNanos = (long) (1e9 * options.connections() / options.ratePerSecond());
         threads.start("bench-read-" + first, () -> readAnswers(connection, dueAt));
         threads.start(
@@ -220,7 +231,7 @@ final class RawProduce implements LoadRun {
             }
             Template template = templates.get((int) (next % templates.size()));
             int opaque = RawFrames.opaque(next++);
-            dueAt[opaque & (RING - 1)] = due;
+            dueAt[opaque & (dueAt.length - 1)] = due;
             ByteBuffer out = connection.out();
             int start = out.position();
             template.put(out, opaque);
