@@ -1,9 +1,6 @@
 package io.apogeemq.common.message;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -19,12 +16,6 @@ public final class PropertyScanner {
 
     private static final byte NAME_END = (byte) MessageProperties.NAME_END;
     private static final byte VALUE_END = (byte) MessageProperties.VALUE_END;
-
-    private static final long EIGHT_ONES = 0x0101010101010101L;
-    private static final long EIGHT_VALUE_ENDS = VALUE_END * EIGHT_ONES;
-    private static final long EIGHT_HIGH_BITS = 0x8080808080808080L;
-    private static final VarHandle LONGS =
-            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private PropertyScanner() {}
 
@@ -102,32 +93,14 @@ public final class PropertyScanner {
         return found;
     }
 
-    /**
-     * End of the next value, or {@code end}. Scans eight bytes at a time, which saves 0.1 µs per
-     * dispatched record.
-     */
+    /** End of the next value, or {@code end}. */
     public static int valueEnd(byte[] text, int start, int end) {
-        return indexOf(text, start, end, VALUE_END, EIGHT_VALUE_ENDS);
+        return ByteSearch.first(text, start, end, VALUE_END);
     }
 
     /** End of the name of the entry that ends at {@code end}, or {@code end} if it has none. */
     public static int nameEnd(byte[] text, int start, int end) {
-        return indexOf(text, start, end, NAME_END, EIGHT_ONES);
-    }
-
-    private static int indexOf(byte[] text, int start, int end, byte wanted, long eightTimes) {
-        int at = start;
-        for (; at + Long.BYTES <= end; at += Long.BYTES) {
-            long differing = (long) LONGS.get(text, at) ^ eightTimes;
-            long zeroBytes = (differing - EIGHT_ONES) & ~differing & EIGHT_HIGH_BITS;
-            if (zeroBytes != 0) {
-                return at + (Long.numberOfTrailingZeros(zeroBytes) >>> 3);
-            }
-        }
-        while (at < end && text[at] != wanted) {
-            at++;
-        }
-        return at;
+        return ByteSearch.first(text, start, end, NAME_END);
     }
 
     private static boolean startsWith(byte[] text, int start, byte[] name) {

@@ -1,5 +1,7 @@
 package io.apogeemq.remoting.command;
 
+import io.apogeemq.common.message.ByteSearch;
+import java.util.HexFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -225,36 +227,13 @@ final class JsonHeaderReader extends HeaderReader {
     private void readString() {
         expect('"');
         textOffset = position;
-        int at = position;
-        while (at < limit) {
-            byte b = data[at];
-            if (b == '"') {
-                textLength = at - textOffset;
-                position = at + 1;
-                return;
-            }
-            if (b == '\\') {
-                readEscapedRest(at);
-                return;
-            }
-            at++;
-        }
-        throw corrupt("a string does not end");
-    }
-
-    private void readEscapedRest(int firstEscape) {
-        int from = firstEscape;
-        int to = firstEscape;
+        int from = plainUntil(position);
+        int to = from;
         while (from < limit) {
-            byte b = data[from++];
-            if (b == '"') {
+            if (data[from++] == '"') {
                 textLength = to - textOffset;
                 position = from;
                 return;
-            }
-            if (b != '\\') {
-                data[to++] = b;
-                continue;
             }
             if (from == limit) {
                 break;
@@ -274,8 +253,17 @@ final class JsonHeaderReader extends HeaderReader {
             } else {
                 data[to++] = unescape(escaped);
             }
+            int plain = plainUntil(from) - from;
+            System.arraycopy(data, from, data, to, plain);
+            from += plain;
+            to += plain;
         }
         throw corrupt("a string does not end");
+    }
+
+    /** The position of the next quote or backslash, else the limit. */
+    private int plainUntil(int from) {
+        return ByteSearch.firstOfTwo(data, from, limit, (byte) '"', (byte) '\\');
     }
 
     private boolean isLowSurrogateAt(int at) {
@@ -303,11 +291,10 @@ final class JsonHeaderReader extends HeaderReader {
         }
         int value = 0;
         for (int i = at; i < at + 4; i++) {
-            int digit = Character.digit(data[i], 16);
-            if (digit < 0) {
+            if (!HexFormat.isHexDigit(data[i])) {
                 throw corrupt("a \\u escape needs four hex digits");
             }
-            value = value << 4 | digit;
+            value = value << 4 | HexFormat.fromHexDigit(data[i]);
         }
         return value;
     }
