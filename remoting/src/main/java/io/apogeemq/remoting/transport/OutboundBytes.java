@@ -115,7 +115,9 @@ final class OutboundBytes {
         boolean isWhole = false;
         try {
             ioThread.encoder().encodeHead(command, bytes);
-            if (isCopied) {
+            if (!body.isReadable()) {
+                body.release(); // copying nothing from Netty's empty buffer is slow
+            } else if (isCopied) {
                 bytes.writeBytes(body, body.readerIndex(), body.readableBytes());
                 body.release();
             } else if (body.isDirect()) {
