@@ -27,6 +27,12 @@ public interface Loop extends AutoCloseable {
     /** Makes the loop check for work. Publish the work (volatile) before calling this. */
     void wake();
 
+    /**
+     * Called within a turn: sleeps, without being woken, so that work gathers. It only saves wake-ups, so
+     * a loop that is run by hand need not.
+     */
+    default void doze(long nanos) {}
+
     /** Whether the caller is inside a turn of this loop. */
     boolean isCurrent();
 

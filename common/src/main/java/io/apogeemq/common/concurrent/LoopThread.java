@@ -50,6 +50,12 @@ public final class LoopThread implements Loop {
     }
 
     @Override
+    public void doze(long nanos) {
+        asleep = false; // so that nobody wakes it, and another turn follows
+        LockSupport.parkNanos(this, nanos);
+    }
+
+    @Override
     public boolean isCurrent() {
         return Thread.currentThread() == thread;
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,30 @@ class LoopThreadTest {
             }
 
             assertTrue(all.await(20, TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
+    void findsWorkThatCameWhileItDozed() {
+        AtomicInteger turns = new AtomicInteger();
+        CompletableFuture<Loop> self = new CompletableFuture<>();
+        CompletableFuture<Void> turnedAgain = new CompletableFuture<>();
+        LoopThread.Turn turn =
+                () -> {
+                    int number = turns.incrementAndGet();
+                    if (number == 2) { // the last turn before it would sleep
+                        self.join().doze(1);
+                    } else if (number == 3) {
+                        turnedAgain.complete(null);
+                    }
+                    return LoopThread.UNTIL_WOKEN;
+                };
+        try (LoopThread thread = new LoopThread("test-loop", turn, e -> {})) {
+            self.complete(thread);
+            thread.start();
+
+            turnedAgain.orTimeout(20, TimeUnit.SECONDS).join();
+            assertTrue(turns.get() >= 3);
         }
     }
 

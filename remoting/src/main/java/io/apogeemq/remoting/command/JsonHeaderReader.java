@@ -1,9 +1,9 @@
 package io.apogeemq.remoting.command;
 
 import io.apogeemq.common.message.ByteSearch;
-import java.util.HexFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
 
 /**
  * Decodes a JSON header in one pass, without a tree, a map or reflection. Escapes are resolved in

@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * Dispatches new records up to the confirmed offset, so that consumers never see a message that a
  * crash could lose. Recent records come from {@link RecentAppends}, others are read from the log.
  *
- * <p>It sleeps until woken and never polls.
+ * <p>It sleeps until woken. Under heavy traffic it dozes for half a millisecond between its turns instead:
+ * a wake-up costs as much as the dispatch of a hundred records.
  *
  * <p>Threads: runs on the thread {@code dispatch}; {@link #wake} comes from any.
  *
@@ -34,6 +35,8 @@ public final class DispatchThread implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DispatchThread.class);
     private static final int RECORDS_PER_TURN = 4096;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int HEAVY_RECORDS_PER_MILLI = 64;
+    private static final long DOZE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
     private final CommitLog commitLog;
     private final RecentAppends recent;
@@ -54,6 +57,7 @@ public final class DispatchThread implements AutoCloseable {
     private volatile long lastStoreTimestamp; // written by: dispatch
     private volatile String trouble = ""; // written by: dispatch
     private boolean failing; // confined to the dispatch thread
+    private int recordsOfLastMilli; // those with lastStoreTimestamp, roughly; the same
     private MappedFile file; // the one read last, null before; confined to the dispatch thread
 
     /**
@@ -138,6 +142,11 @@ public final class DispatchThread implements AutoCloseable {
                 trouble = "";
                 log.info("queue files can be written again physicalOffset={}", dispatched.value());
             }
+            if (recordsOfLastMilli >= HEAVY_RECORDS_PER_MILLI
+                    && dispatched.value() >= limit
+                    && !closing) {
+                thread.doze(DOZE_NANOS);
+            }
             return dispatched.value() > from ? 0 : untilCaughtUp;
         } catch (IOException e) {
             trouble = "queue files can't be written, consumers see nothing new: " + e;
@@ -197,6 +206,7 @@ public final class DispatchThread implements AutoCloseable {
             }
         } finally {
             records.add(count);
+            recordsOfLastMilli = count + (newest == lastStoreTimestamp ? recordsOfLastMilli : 0);
             lastStoreTimestamp = newest;
             dispatched.advance(at);
         }
