@@ -1,0 +1,82 @@
+package io.apogeemq.remoting.machine;
+
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.common.concurrent.Workers;
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.server.ProcessorTable;
+import io.apogeemq.remoting.server.Server;
+import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.tls.TlsServer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
+
+/** Passes every call on to another machine. A subclass overrides what it changes. */
+public abstract class ForwardingMachine implements Machine {
+    private final Machine inner;
+
+    protected ForwardingMachine(Machine inner) {
+        this.inner = inner;
+    }
+
+    @Override
+    public Credentials credentials() {
+        return inner.credentials();
+    }
+
+    @Override
+    public Caller client(ConnectionListener listener) {
+        return inner.client(listener);
+    }
+
+    @Override
+    public Clock clock() {
+        return inner.clock();
+    }
+
+    @Override
+    public Loop loop(String name, Loop.Turn turn, Consumer<Throwable> onFailure) {
+        return inner.loop(name, turn, onFailure);
+    }
+
+    @Override
+    public Workers workers(String name, int threads, int queueCapacity) {
+        return inner.workers(name, threads, queueCapacity);
+    }
+
+    @Override
+    public ScheduledExecutorService scheduler(String name) {
+        return inner.scheduler(name);
+    }
+
+    @Override
+    public Server server(
+            ServerConfig config, ProcessorTable processors, ConnectionListener listener) {
+        return inner.server(config, processors, listener);
+    }
+
+    @Override
+    public Optional<TlsServer> tls() {
+        return inner.tls();
+    }
+
+    @Override
+    public Link.Port listen(String bindAddress, int port) throws IOException {
+        return inner.listen(bindAddress, port);
+    }
+
+    @Override
+    public Link connect(String address, Duration timeout) throws IOException {
+        return inner.connect(address, timeout);
+    }
+
+    @Override
+    public void knock(String address, Duration timeout) throws IOException {
+        inner.knock(address, timeout);
+    }
+}
