@@ -4,7 +4,6 @@ import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.ConsumeStats;
@@ -107,7 +106,7 @@ public final class Backlog {
                 }
             }
         } catch (BrokerRefusedException e) {
-            if (e.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+            if (e.isUnsupported()) {
                 return Optional.empty();
             }
             throw e;
@@ -120,7 +119,7 @@ public final class Backlog {
             try {
                 parts.addAll(pages(address, GetLagRequestHeader.of(group, topic)));
             } catch (BrokerRefusedException e) {
-                if (e.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+                if (!e.isUnsupported()) {
                     throw e;
                 }
                 parts.addAll(fromOffsets(address, group, topic));
@@ -228,7 +227,7 @@ public final class Backlog {
         try {
             return moves(ask(what, address, code, header));
         } catch (BrokerRefusedException e) {
-            if (e.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+            if (e.isUnsupported()) {
                 throw new BrokerRefusedException(
                         what,
                         address,

@@ -5,7 +5,6 @@ import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.ConsumeQueueEntries;
@@ -94,7 +93,7 @@ public final class BrokerContents {
                 }
             }
         } catch (BrokerRefusedException e) {
-            if (e.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+            if (!e.isUnsupported()) {
                 throw e;
             }
             return topics().values().stream()

@@ -49,6 +49,11 @@ public final class BrokerRefusedException extends ClientException {
         return code;
     }
 
+    /** Whether the server lacks this request: it is RocketMQ's, or of an earlier release. */
+    public boolean isUnsupported() {
+        return code == ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
+    }
+
     /** The server's text; may be empty. */
     public String remark() {
         return remark;

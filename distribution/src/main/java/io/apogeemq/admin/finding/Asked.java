@@ -88,7 +88,7 @@ public final class Asked<T> {
 
     public boolean isUnsupported() {
         return failure instanceof BrokerRefusedException refusal
-                && refusal.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
+                && refusal.isUnsupported();
     }
 
     private Unchecked.Reason reason() {

@@ -74,7 +74,7 @@ public final class Brokers {
         try {
             return request.apply(address);
         } catch (BrokerRefusedException e) {
-            if (e.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+            if (e.isUnsupported()) {
                 throw new CommandFailed(
                         "broker '"
                                 + broker

@@ -8,7 +8,6 @@ import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import java.util.Collections;
 import java.util.List;
@@ -46,7 +45,7 @@ record Metadata(
         try {
             plans = admin.growth().plans(address);
         } catch (BrokerRefusedException e) {
-            if (e.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+            if (e.isUnsupported()) {
                 return; // RocketMQ's broker
             }
             throw e;

@@ -17,7 +17,6 @@ import io.apogeemq.console.message.MessageRow;
 import io.apogeemq.console.message.Search;
 import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.lag.GroupSummary;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import java.util.List;
@@ -132,7 +131,7 @@ public final class DeadLetterPages {
             return Optional.of(redrivePages.of(group));
         } catch (MqException | HttpError e) {
             return e instanceof BrokerRefusedException refused
-                            && refused.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED
+                            && refused.isUnsupported()
                     ? Optional.empty()
                     : Optional.of(new RedrivePages.Redrives(List.of(), List.of(e.getMessage())));
         }

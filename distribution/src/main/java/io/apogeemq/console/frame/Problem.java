@@ -7,7 +7,6 @@ import io.apogeemq.client.admin.NotFoundException;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.http.HttpError;
-import io.apogeemq.remoting.code.ResponseCode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,7 +58,7 @@ public record Problem(int status, String detail) {
             return 502;
         }
         if (failure instanceof BrokerRefusedException refused
-                && refused.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+                && refused.isUnsupported()) {
             return 501;
         }
 

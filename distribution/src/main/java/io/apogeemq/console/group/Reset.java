@@ -9,7 +9,6 @@ import io.apogeemq.console.roster.Answers;
 import io.apogeemq.console.roster.Lineup;
 import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.lag.OffsetMove;
 import java.util.ArrayList;
@@ -147,7 +146,7 @@ final class Reset {
         try {
             return Optional.of(admin.backlog().previewReset(broker.address(), header));
         } catch (BrokerRefusedException e) {
-            if (e.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+            if (e.isUnsupported()) {
                 return Optional.empty();
             }
             throw e;

@@ -7,7 +7,6 @@ import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.console.roster.Roster;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.guard.AccessMode;
 import io.apogeemq.remoting.protocol.guard.Identity;
 import java.util.Map;
@@ -100,7 +99,7 @@ record Standing(Map<String, Reply> replies) {
             if (Asked.isDenial(e)) {
                 return Reply.REFUSED;
             }
-            if (e.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+            if (e.isUnsupported()) {
                 return Reply.PASSED;
             }
             throw e;
