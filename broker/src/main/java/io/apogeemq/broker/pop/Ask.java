@@ -20,6 +20,11 @@ record Ask(
         String attemptId,
         boolean startsAtFirst) {
 
+    /** For any message. */
+    static Ask of(String group, String topic, int queueId) {
+        return new Ask(group, topic, queueId, EntryFilter.ALL, false, "", true);
+    }
+
     boolean reads(String storedTopic, int storedQueueId) {
         return queueId < 0 || queueId == storedQueueId || !storedTopic.equals(topic);
     }

@@ -23,33 +23,13 @@ final class NotificationProcessor {
     /** A filter only decides what wakes it: no message is read. */
     void notification(RemotingCommand request, Reply reply) {
         var header = NotificationRequestHeader.read(request.fields());
-        Ask ask =
-                parts.gate()
-                        .ask(
-                                header.consumerGroup(),
-                                header.topic(),
-                                header.queueId(),
-                                header.expType(),
-                                header.exp(),
-                                header.order(),
-                                header.attemptId(),
-                                true);
+        Ask ask = parts.gate().ask(header);
         new Notification(parts, ask, header.pollTime(), reply).run(false);
     }
 
     void pollingInfo(RemotingCommand request, Reply reply) {
         var header = PollingInfoRequestHeader.read(request.fields());
-        Ask ask =
-                parts.gate()
-                        .ask(
-                                header.consumerGroup(),
-                                header.topic(),
-                                header.queueId(),
-                                "",
-                                "",
-                                false,
-                                "",
-                                true);
+        Ask ask = Ask.of(header.consumerGroup(), header.topic(), header.queueId());
         parts.gate().admit(ask, reply.connection());
         PopTopic popped = parts.popped().findOrNull(ask.group(), ask.topic());
         int waiting =

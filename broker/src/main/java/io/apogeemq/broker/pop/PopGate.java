@@ -12,6 +12,8 @@ import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.pop.NotificationRequestHeader;
+import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageReads;
@@ -70,30 +72,41 @@ final class PopGate {
     }
 
     /** @throws RequestRefused if the filter or the id is invalid */
-    Ask ask(
-            String group,
-            String topic,
-            int queueId,
-            String expType,
-            String exp,
-            boolean isOrderly,
-            String attemptId,
-            boolean startsAtFirst) {
-        if (attemptId.length() > MAX_ATTEMPT_ID_CHARS) {
+    Ask ask(PopMessageRequestHeader pop) {
+        String attemptId = attemptId(pop.attemptId(), pop.order());
+        return new Ask(
+                pop.consumerGroup(),
+                pop.topic(),
+                pop.queueId(),
+                groups.filters().filter(pop.expType(), pop.exp()),
+                pop.order(),
+                attemptId,
+                pop.initMode() == PopMessageRequestHeader.FROM_FIRST);
+    }
+
+    /** @throws RequestRefused if the filter or the id is invalid */
+    Ask ask(NotificationRequestHeader notification) {
+        String attemptId = attemptId(notification.attemptId(), notification.order());
+        return new Ask(
+                notification.consumerGroup(),
+                notification.topic(),
+                notification.queueId(),
+                groups.filters().filter(notification.expType(), notification.exp()),
+                notification.order(),
+                attemptId,
+                true);
+    }
+
+    /** Only orderly pops have attempts. */
+    private static String attemptId(String sent, boolean isOrderly) {
+        if (sent.length() > MAX_ATTEMPT_ID_CHARS) {
             throw invalid(
                     "attemptId has "
-                            + attemptId.length()
+                            + sent.length()
                             + " characters; the limit is "
                             + MAX_ATTEMPT_ID_CHARS);
         }
-        return new Ask(
-                group,
-                topic,
-                queueId,
-                groups.filters().filter(expType, exp),
-                isOrderly,
-                isOrderly ? attemptId : "",
-                startsAtFirst);
+        return isOrderly ? sent : "";
     }
 
     /**

@@ -67,17 +67,7 @@ final class PopProcessor implements RequestProcessor {
         if (!reply.isWanted()) {
             throw PopGate.invalid("a one-way pop would lease messages to nobody");
         }
-        Ask ask =
-                parts.gate()
-                        .ask(
-                                header.consumerGroup(),
-                                header.topic(),
-                                header.queueId(),
-                                header.expType(),
-                                header.exp(),
-                                header.order(),
-                                header.attemptId(),
-                                header.initMode() == PopMessageRequestHeader.FROM_FIRST);
+        Ask ask = parts.gate().ask(header);
         new Pop(header, ask, reply).run(false);
     }
 
