@@ -2,23 +2,19 @@ package io.apogeemq.admin.doctor;
 
 import io.apogeemq.admin.doctor.ClusterFacts.ControllerFacts;
 import io.apogeemq.admin.fanout.Fanout;
-import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Registry;
-import io.apogeemq.admin.user.BrokerUsers;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,81 +60,17 @@ final class ClusterSurvey {
         }
         List<BrokerFacts> brokers = fanout.each(registry.brokers(), this::broker);
         List<ControllerFacts> controllers = controllers(brokers);
-        List<AccessFacts> access = access(registry, brokers, controllers);
+        var guards = new AccessSurvey(admin, inspections, fanout);
+        List<AccessFacts> access = guards.access(registry, brokers, controllers);
         return new ClusterFacts(
                 registry,
                 topics,
                 brokers,
-                closedClusters(registry),
+                new ClosedClusterSurvey(inspections).gather(registry),
                 controllers,
                 access,
-                users(brokers, access),
+                guards.users(brokers, access),
                 clock.millis());
-    }
-
-    private List<AccessFacts> access(
-            Registry registry, List<BrokerFacts> brokers, List<ControllerFacts> controllers) {
-        Map<About, Asked<?>> servers = new LinkedHashMap<>();
-        brokers.forEach(it -> servers.put(it.about(), it.inspection()));
-        registry.answers().forEach(it -> servers.put(About.server(it.server()), it));
-        controllers.stream()
-                .flatMap(it -> it.members().stream())
-                .forEach(it -> servers.put(About.server(it.server()), it));
-        return fanout.each(
-                List.copyOf(servers.keySet()),
-                it ->
-                        new AccessFacts(
-                                it, servers.get(it).then(() -> inspections.access(it.address()))));
-    }
-
-    private List<UnlikeUsers.Facts> users(List<BrokerFacts> brokers, List<AccessFacts> access) {
-        Set<About> guarded =
-                access.stream()
-                        .filter(AccessFacts::isGuarded)
-                        .map(AccessFacts::about)
-                        .collect(Collectors.toSet());
-        List<BrokerNode> masters =
-                brokers.stream()
-                        .filter(it -> it.node().isMaster() && guarded.contains(it.about()))
-                        .map(BrokerFacts::node)
-                        .toList();
-        return masters.size() < 2
-                ? List.of()
-                : fanout.each(masters, it -> Asked.of(it.address(), () -> usersOf(it))).stream()
-                        .flatMap(it -> it.answer().flatMap(facts -> facts).stream())
-                        .toList();
-    }
-
-    /** Others than super users don't ask: each of their runs would leave a refusal in the audit log. */
-    private Optional<UnlikeUsers.Facts> usersOf(BrokerNode master) {
-        return inspections.identity(master.address()).isSuperUser()
-                ? Optional.of(
-                        new UnlikeUsers.Facts(
-                                master, BrokerUsers.ask(admin.users(), master.address())))
-                : Optional.empty();
-    }
-
-    /** Each broker has a topic with its own name. A healthy cluster costs one request. */
-    private Set<String> closedClusters(Registry registry) {
-        Map<String, Boolean> isClosed = new HashMap<>();
-        for (BrokerNode broker : registry.brokers()) {
-            if (broker.isMaster() && isClosed.getOrDefault(broker.cluster(), true)) {
-                isClosed.put(broker.cluster(), isClosed(registry.reachable().get(0), broker));
-            }
-        }
-        isClosed.values().removeIf(it -> !it);
-        return Set.copyOf(isClosed.keySet());
-    }
-
-    private boolean isClosed(String nameServer, BrokerNode master) {
-        return Asked.of(nameServer, () -> inspections.routeAt(nameServer, master.brokerName()))
-                .answer()
-                .flatMap(route -> route)
-                .filter(
-                        route ->
-                                route.queueDatas().stream()
-                                        .noneMatch(it -> QueuePermission.isWritable(it.perm())))
-                .isPresent();
     }
 
     private List<Asked<Set<String>>> topics(List<String> reachable) {

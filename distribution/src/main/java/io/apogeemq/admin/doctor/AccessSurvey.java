@@ -1,0 +1,72 @@
+package io.apogeemq.admin.doctor;
+
+import io.apogeemq.admin.doctor.ClusterFacts.ControllerFacts;
+import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.admin.finding.About;
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.finding.Registry;
+import io.apogeemq.admin.user.BrokerUsers;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.client.admin.Inspections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Asks the servers that have answered whom they admit, and the masters for their users. Immutable. */
+final class AccessSurvey {
+    private final AdminClient admin;
+    private final Inspections inspections;
+    private final Fanout fanout;
+
+    AccessSurvey(AdminClient admin, Inspections inspections, Fanout fanout) {
+        this.admin = admin;
+        this.inspections = inspections;
+        this.fanout = fanout;
+    }
+
+    List<AccessFacts> access(
+            Registry registry, List<BrokerFacts> brokers, List<ControllerFacts> controllers) {
+        Map<About, Asked<?>> servers = new LinkedHashMap<>();
+        brokers.forEach(it -> servers.put(it.about(), it.inspection()));
+        registry.answers().forEach(it -> servers.put(About.server(it.server()), it));
+        controllers.stream()
+                .flatMap(it -> it.members().stream())
+                .forEach(it -> servers.put(About.server(it.server()), it));
+        return fanout.each(
+                List.copyOf(servers.keySet()),
+                it ->
+                        new AccessFacts(
+                                it, servers.get(it).then(() -> inspections.access(it.address()))));
+    }
+
+    List<UnlikeUsers.Facts> users(List<BrokerFacts> brokers, List<AccessFacts> access) {
+        Set<About> guarded =
+                access.stream()
+                        .filter(AccessFacts::isGuarded)
+                        .map(AccessFacts::about)
+                        .collect(Collectors.toSet());
+        List<BrokerNode> masters =
+                brokers.stream()
+                        .filter(it -> it.node().isMaster() && guarded.contains(it.about()))
+                        .map(BrokerFacts::node)
+                        .toList();
+        return masters.size() < 2
+                ? List.of()
+                : fanout.each(masters, it -> Asked.of(it.address(), () -> usersOf(it))).stream()
+                        .flatMap(it -> it.answer().flatMap(facts -> facts).stream())
+                        .toList();
+    }
+
+    /** Others than super users don't ask: each of their runs would leave a refusal in the audit log. */
+    private Optional<UnlikeUsers.Facts> usersOf(BrokerNode master) {
+        return inspections.identity(master.address()).isSuperUser()
+                ? Optional.of(
+                        new UnlikeUsers.Facts(
+                                master, BrokerUsers.ask(admin.users(), master.address())))
+                : Optional.empty();
+    }
+}
