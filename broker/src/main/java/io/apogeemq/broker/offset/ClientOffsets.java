@@ -9,6 +9,7 @@ import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.pull.PullMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import io.apogeemq.remoting.transport.Connection;
+import java.util.function.BooleanSupplier;
 
 /**
  * The rules for a group's offsets that depend on which client asks.
@@ -34,12 +35,18 @@ public final class ClientOffsets {
     private final ConsumerOffsets offsets;
     private final LogTruncation truncation;
     private final ConsumerGroups consumers;
+    private final BooleanSupplier isLogInDoubt;
 
-    public ClientOffsets(
-            ConsumerOffsets offsets, LogTruncation truncation, ConsumerGroups consumers) {
+    /** @param isLogInDoubt whether the log may differ from what a consumer has read at another member */
+    ClientOffsets(
+            ConsumerOffsets offsets,
+            LogTruncation truncation,
+            ConsumerGroups consumers,
+            BooleanSupplier isLogInDoubt) {
         this.offsets = requireNonNull(offsets, "offsets");
         this.truncation = requireNonNull(truncation, "truncation");
         this.consumers = requireNonNull(consumers, "consumers");
+        this.isLogInDoubt = requireNonNull(isLogInDoubt, "isLogInDoubt");
     }
 
     /** The committed offset for a client that may be taking the queue, or {@link ConsumerOffsets#NO_OFFSET}. */
@@ -111,9 +118,15 @@ public final class ClientOffsets {
 
     /** Commits an offset, forwards only. */
     CommitResult advance(String group, String topic, int queueId, long offset, Connection client) {
-        return truncation.isObsolete(group, topic, queueId, offset, client)
-                ? CommitResult.RESET_PENDING
-                : offsets.commit(group, topic, queueId, offset, client.remoteAddress());
+        if (truncation.isObsolete(group, topic, queueId, offset, client)) {
+            return CommitResult.RESET_PENDING;
+        }
+        if (offset > 0
+                && isLogInDoubt.getAsBoolean()
+                && !ConsumerOffsets.isUnchanged(offsets.position(group, topic, queueId), offset)) {
+            return CommitResult.REFUSED_BEYOND_END;
+        }
+        return offsets.commit(group, topic, queueId, offset, client.remoteAddress());
     }
 
     private void noteReader(String group, String topic, int queueId, Connection client) {

@@ -12,7 +12,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -44,7 +43,6 @@ public final class ConsumerOffsets {
     }
 
     private final QueueEnds queueEnds;
-    private volatile QueueEnds clientEnds; // written by: role
     private final ConcurrentMap<String, ConcurrentMap<String, TopicPositions>> byGroup =
             new ConcurrentHashMap<>();
     private final Set<String> restartedGroups = ConcurrentHashMap.newKeySet();
@@ -54,12 +52,6 @@ public final class ConsumerOffsets {
     /** Without offsets. */
     public ConsumerOffsets(QueueEnds queueEnds) {
         this.queueEnds = requireNonNull(queueEnds, "queueEnds");
-        this.clientEnds = queueEnds;
-    }
-
-    /** Commits of clients beyond these ends are refused. */
-    void limitClientsTo(QueueEnds ends) {
-        clientEnds = ends;
     }
 
     /** The committed offset, or {@link #NO_OFFSET}. Hot. */
@@ -89,11 +81,10 @@ public final class ConsumerOffsets {
             return CommitResult.REFUSED_NEGATIVE;
         }
         QueuePosition position = position(group, topic, queueId);
-        if (position != null && offset == position.committed() && !position.isResetPending()) {
+        if (isUnchanged(position, offset)) {
             return position.commit(offset, client, false); // unchanged: the common case
         }
-        QueueEnds ends = Objects.equals(client, QueuePosition.NO_CLIENT) ? queueEnds : clientEnds;
-        if (offset > ends.maxOffset(topic, queueId)) {
+        if (offset > queueEnds.maxOffset(topic, queueId)) {
             return CommitResult.REFUSED_BEYOND_END;
         }
         if (position == null) {
@@ -104,6 +95,11 @@ public final class ConsumerOffsets {
             noteChange();
         }
         return result;
+    }
+
+    /** Whether a commit would only repeat the last one. The position may be null. */
+    static boolean isUnchanged(QueuePosition position, long offset) {
+        return position != null && offset == position.committed() && !position.isResetPending();
     }
 
     /** Records the position of the last pull, for display only. Hot. */

@@ -37,6 +37,7 @@ public final class OffsetFeature {
     private final ConsumerOffsets committed;
     private final OffsetTable table;
     private final LogTruncation truncation;
+    private final ClientOffsets clients;
     private final ConsumerGroups consumers;
 
     /** Call before anything is appended: offsets are compared with the ends of the queues. */
@@ -66,19 +67,18 @@ public final class OffsetFeature {
             topics.configs().addDependent(new TopicOffsets(committed, store));
             groups.configs().saveThoseWith(committed::hasGroup);
         }
-        // A slave's unconfirmed tail may differ from what the consumer has read at another member.
-        boolean isSlave = !host.isMaster();
-        committed.limitClientsTo(
-                (topic, queueId) ->
-                        isSlave && store.hasUnconfirmedTail()
-                                ? 0
-                                : store.nextOffset(topic, queueId));
         consumers = groups.consumers();
         truncation = openTruncation(host, takeover, groups);
 
         host.every(EXPIRY_INTERVAL, "truncation-expiry", truncation::expire);
 
-        var clients = new ClientOffsets(committed, truncation, groups.consumers());
+        boolean isSlave = !host.isMaster();
+        clients =
+                new ClientOffsets(
+                        committed,
+                        truncation,
+                        consumers,
+                        () -> isSlave && store.hasUnconfirmedTail());
         var forwarded = new ForwardedCommits(clients, table, groups.configs(), topics.configs());
         var offsets =
                 new OffsetProcessor(
@@ -138,6 +138,11 @@ public final class OffsetFeature {
     /** Redirects consumers that have read more than this log has. */
     public LogTruncation truncation() {
         return truncation;
+    }
+
+    /** The way of clients to the offsets. */
+    public ClientOffsets clients() {
+        return clients;
     }
 
     /** Groups with settings or a retry topic. */

@@ -42,6 +42,7 @@ public final class PullFeature {
                         groups.configs(),
                         groups.consumers(),
                         offsets.committed(),
+                        offsets.clients(),
                         offsets.truncation(),
                         groups.filters(),
                         flow.reads(),

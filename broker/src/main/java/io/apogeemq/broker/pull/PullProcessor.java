@@ -75,6 +75,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
             GroupConfigs groups,
             ConsumerGroups consumers,
             ConsumerOffsets offsets,
+            ClientOffsets clients,
             LogTruncation truncation,
             FilterTable filters,
             ReadQuotas quotas,
@@ -97,7 +98,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         this.store = store;
         this.offsets = tables.offsets();
         this.truncation = tables.truncation();
-        this.clients = new ClientOffsets(offsets, truncation, tables.consumers());
+        this.clients = tables.clients();
         this.stats = tables.stats();
         this.longPolls = longPolls;
         this.coldRead = coldRead;

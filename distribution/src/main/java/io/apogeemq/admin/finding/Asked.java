@@ -87,8 +87,7 @@ public final class Asked<T> {
     }
 
     public boolean isUnsupported() {
-        return failure instanceof BrokerRefusedException refusal
-                && refusal.isUnsupported();
+        return failure instanceof BrokerRefusedException refusal && refusal.isUnsupported();
     }
 
     private Unchecked.Reason reason() {

@@ -130,8 +130,7 @@ public final class DeadLetterPages {
         try {
             return Optional.of(redrivePages.of(group));
         } catch (MqException | HttpError e) {
-            return e instanceof BrokerRefusedException refused
-                            && refused.isUnsupported()
+            return e instanceof BrokerRefusedException refused && refused.isUnsupported()
                     ? Optional.empty()
                     : Optional.of(new RedrivePages.Redrives(List.of(), List.of(e.getMessage())));
         }

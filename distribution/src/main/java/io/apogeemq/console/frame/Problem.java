@@ -57,8 +57,7 @@ public record Problem(int status, String detail) {
         if (failure instanceof CommandFailed) {
             return 502;
         }
-        if (failure instanceof BrokerRefusedException refused
-                && refused.isUnsupported()) {
+        if (failure instanceof BrokerRefusedException refused && refused.isUnsupported()) {
             return 501;
         }
 
