@@ -36,9 +36,9 @@ public final class ApacheBroker implements AutoCloseable {
         all.putIfAbsent("storePathRootDir", folder.resolve("store").toString());
         all.put("storePathCommitLog", Path.of(all.get("storePathRootDir"), "commitlog").toString());
         all.putIfAbsent("mappedFileSizeCommitLog", Integer.toString(16 << 20));
-        // With the usual intervals these two keep most of a core busy, also at rest.
-        all.put("transactionMetricFlushInterval", "60000");
-        all.putIfAbsent("timerFlushIntervalMs", "60000");
+        // Its thread for this spins through the first interval, and a stop waits for the next one.
+        all.put("transactionMetricFlushInterval", "500");
+        all.putIfAbsent("timerFlushIntervalMs", "60000"); // each flush goes through the whole wheel
         List<String> lines = new ArrayList<>();
         all.forEach((key, value) -> lines.add(key + '=' + value));
         this.configFile = config(folder, "broker.conf", lines);
@@ -61,12 +61,8 @@ public final class ApacheBroker implements AutoCloseable {
                         name,
                         folder,
                         Map.of("ROCKETMQ_HOME", folder.toString()),
-                        List.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                heap,
+                        QuickJvm.command(heap,
                                 "-XX:MaxDirectMemorySize=256m",
-                                "-XX:+UseSerialGC",
-                                "-XX:TieredStopAtLevel=1",
                                 "-Duser.home=" + folder.resolve("home"),
                                 "-cp",
                                 Peer.ROCKETMQ_5.serverClassPath(),

@@ -18,11 +18,7 @@ public final class ApacheTools implements AutoCloseable {
                         "apache-tools",
                         folder,
                         Map.of("ROCKETMQ_HOME", folder.toString()),
-                        List.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-Xmx96m",
-                                "-XX:+UseSerialGC",
-                                "-XX:TieredStopAtLevel=1",
+                        QuickJvm.command("-Xmx96m",
                                 "-Duser.home=" + folder.resolve("home"),
                                 "-cp",
                                 peer.clientClassPath(),

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,9 @@ public final class Install {
                     delete(unpacked);
                 }
             }
-            return existingIn(folder);
+            Install shared = existingIn(folder);
+            shared.beginClassArchive();
+            return shared;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot unpack '" + archive() + "'", e);
         }
@@ -113,6 +116,44 @@ public final class Install {
             for (Path entry : entries.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(entry);
             }
+        }
+    }
+
+    /** Waits for the archive of loaded classes, which halves the cost of each later start. */
+    public void awaitClassArchive() {
+        Deadline.await(
+                () -> {
+                    beginClassArchive(); // on a busy machine making it may fail
+                    return countInLib(".jsa") == 1 && countInLib(".making") == 0;
+                },
+                () -> "no archive of classes in " + home);
+    }
+
+    /**
+     * Has a script make the archive, unless one has begun to. With a {@code nice} that does nothing:
+     * beside other tests a process of low priority would take minutes.
+     */
+    private void beginClassArchive() throws IOException {
+        if (countInLib(".making") + countInLib(".jsa") > 0) {
+            return;
+        }
+        Path tools = Files.createTempDirectory(home.getParent(), "tools");
+        Path nice = Files.writeString(tools.resolve("nice"), "#!/bin/sh\nshift 2\nexec \"$@\"\n");
+        Files.setPosixFilePermissions(nice, PosixFilePermissions.fromString("rwx------"));
+        Map<String, String> environment =
+                Map.of("APOGEE_CLASS_ARCHIVE", "on", "PATH", tools + ":" + System.getenv("PATH"));
+        List<String> help = List.of("sh", script("mqnamesrv").toString(), "-h");
+        try (OsProcess first = OsProcess.start("help", tools, environment, help)) {
+            // Its output ends while the archive is being made.
+            if (first.awaitExit(Deadline.LONG) != 0) {
+                throw new AssertionError("cannot start: " + first);
+            }
+        }
+    }
+
+    private long countInLib(String ending) throws IOException {
+        try (Stream<Path> files = Files.list(home.resolve("lib"))) {
+            return files.filter(file -> file.toString().endsWith(ending)).count();
         }
     }
 

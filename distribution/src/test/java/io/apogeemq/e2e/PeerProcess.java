@@ -2,7 +2,6 @@ package io.apogeemq.e2e;
 
 import io.apogeemq.common.access.Credentials;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -29,12 +28,7 @@ public final class PeerProcess implements AutoCloseable {
             Peer peer, Path folder, String nameServers, List<String> javaOptions) {
         Path home = folder.resolve("home");
         List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-Xmx160m",
-                                "-XX:+UseSerialGC",
-                                "-XX:TieredStopAtLevel=1",
+                QuickJvm.command("-Xmx160m",
                                 "-Dfile.encoding=UTF-8",
                                 // One late answer must not fail the sends beside it.
                                 "-Dcom.rocketmq.remoting.client.closeSocketIfTimeout=false",
@@ -42,7 +36,7 @@ public final class PeerProcess implements AutoCloseable {
                                 "-cp",
                                 peer.clientClassPath(),
                                 "io.apogeemq.witness.Witness",
-                                nameServers));
+                                nameServers);
         command.addAll(1, javaOptions);
         OsProcess process =
                 OsProcess.start(

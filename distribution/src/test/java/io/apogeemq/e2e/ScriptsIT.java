@@ -46,6 +46,7 @@ class ScriptsIT {
     @BeforeAll
     static void unpack() {
         install = Install.in(FOLDER.resolve("a folder with spaces"));
+        install.awaitClassArchive();
     }
 
     @AfterEach
@@ -366,23 +367,9 @@ class ScriptsIT {
 
     @Test
     void startsMakeAnArchiveOfClassesInTheBackground() {
-        Path home = Install.in(FOLDER.resolve("new install")).home();
-        Path lib = home.resolve("lib");
-        String script = lib.resolveSibling("bin").resolve("mqnamesrv").toString();
-
-        Deadline.await(
-                () -> {
-                    if (count(lib, ".jsa") + count(lib, ".making") == 0) {
-                        // On a busy machine making it may fail; the next start tries again.
-                        OsProcess first =
-                                start(Map.of("APOGEE_CLASS_ARCHIVE", "on"), "sh", script, "-h");
-                        assertExit(0, first); // and its output ends while the archive is being made
-                    }
-                    return count(lib, ".jsa") == 1 && count(lib, ".making") == 0;
-                },
-                () -> "no archive of classes in " + lib);
-
-        OsProcess second = start(Map.of(), "sh", script, "listenPort=" + port);
+        Path home = install.home();
+        install.awaitClassArchive();
+        OsProcess second = start(Map.of(), "sh", script("mqnamesrv"), "listenPort=" + port);
         awaitBoot(second);
         assertEquals(List.of(), second.err());
         Path copy = FOLDER.resolve("copied install");
@@ -390,12 +377,6 @@ class ScriptsIT {
         OsProcess inCopy = finished("sh", copy.resolve("bin/mqadmin").toString(), "help");
         assertTrue(inCopy.out().get(0).startsWith("Administration"), inCopy::toString);
         assertEquals(List.of(), inCopy.err());
-    }
-
-    private static long count(Path folder, String ending) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.filter(file -> file.toString().endsWith(ending)).count();
-        }
     }
 
     @Test

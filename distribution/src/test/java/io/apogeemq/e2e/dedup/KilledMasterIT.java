@@ -19,6 +19,7 @@ import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.Peer;
+import io.apogeemq.e2e.QuickJvm;
 import io.apogeemq.e2e.dedup.OurSender.Acknowledged;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -126,11 +127,7 @@ class KilledMasterIT {
         Path folder = FOLDER.resolve("apache");
         List<String> command =
                 new ArrayList<>(
-                        List.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-Xmx160m",
-                                "-XX:+UseSerialGC",
-                                "-XX:TieredStopAtLevel=1",
+                        QuickJvm.command("-Xmx160m",
                                 "-Duser.home=" + folder,
                                 "-cp",
                                 Peer.ROCKETMQ_5.clientClassPath(),

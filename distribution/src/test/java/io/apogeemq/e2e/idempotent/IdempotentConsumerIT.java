@@ -22,6 +22,7 @@ import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.OurClients;
 import io.apogeemq.e2e.OurServers;
 import io.apogeemq.e2e.Peer;
+import io.apogeemq.e2e.QuickJvm;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
 import java.io.File;
@@ -255,10 +256,7 @@ class IdempotentConsumerIT {
     }
 
     private static OsProcess java(String name, String classPath, String... mainAndArguments) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-Xmx160m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-        command.addAll(List.of("-Duser.home=" + FOLDER, "-cp", classPath));
+        List<String> command = QuickJvm.command("-Xmx160m", "-Duser.home=" + FOLDER, "-cp", classPath);
         command.addAll(List.of(mainAndArguments));
         return OsProcess.start(name, FOLDER, Map.of(), command);
     }

@@ -3,6 +3,7 @@ package io.apogeemq.e2e.sdk;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.PeerProcess;
+import io.apogeemq.e2e.QuickJvm;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The witness program with one release of the Java SDK, in a JVM of its own. Its scenarios run side by
@@ -28,7 +30,7 @@ final class SdkProcess implements AutoCloseable {
 
     /** A JVM that starts quickly. */
     SdkProcess(String release, Path folder) {
-        this(release, folder, List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        this(release, folder, Stream.concat(Stream.of("-Xmx256m"), QuickJvm.OPTIONS.stream()).toList());
     }
 
     SdkProcess(String release, Path folder, List<String> javaOptions) {
