@@ -85,11 +85,18 @@
         <!-- A module with micro-benchmarks sets this to false. -->
         <bench.skip>true</bench.skip>
 
-        <!-- Heap and flags of the JVMs that run tests. Most end before the second compiler would pay off. -->
-        <test.jvm.args>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm.args>
+        <!-- Whether the tests marked @Nightly run. -->
+        <nightly>false</nightly>
+
+        <!-- Most JVMs of tests end before the second compiler would pay off. -->
+        <test.compilers>-XX:TieredStopAtLevel=1</test.compilers>
+        <!-- The JVMs that run tests. The servers that they start by script do verify their classes. -->
+        <test.jvm.args>-Xmx512m -XX:+UseSerialGC ${test.compilers} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.args>
 
         <!-- So many test classes run at the same time, each in a JVM of its own. Most of them wait most of the time. -->
         <test.forks>3</test.forks>
+        <!-- Fixed, and chosen so that no long class begins last. -->
+        <test.order>alphabetical</test.order>
 
         <!-- Whether tests start a PostgreSQL server. -->
         <test.postgres>false</test.postgres>
@@ -480,6 +487,7 @@
                 <configuration>
                     <argLine>${test.jvm.args}</argLine>
                     <forkCount>${test.forks}</forkCount>
+                    <runOrder>${test.order}</runOrder>
                     <excludedGroups>slow</excludedGroups>
                     <trimStackTrace>false</trimStackTrace>
                     <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -574,8 +582,10 @@
             <!-- What is too long for every build: the power is cut a hundred thousand times. -->
             <id>nightly</id>
             <properties>
+                <nightly>true</nightly>
                 <crash.points>100000</crash.points>
                 <crash.damages>20000</crash.damages>
+                <crash.replicas>20000</crash.replicas>
                 <crash.timerSteps>2000000</crash.timerSteps>
                 <crash.timerStepsWithDamage>4000000</crash.timerStepsWithDamage>
                 <crash.delayCuts>5000</crash.delayCuts>
@@ -584,7 +594,7 @@
                 <pop.seeds>1000</pop.seeds>
                 <!-- Needs the server: distribution/bin/check-tools installs it. -->
                 <test.postgres>true</test.postgres>
-                <test.jvm.args>-Xmx512m -XX:+UseSerialGC</test.jvm.args>
+                <test.compilers>-XX:TieredStopAtLevel=4</test.compilers>
             </properties>
             <build>
                 <plugins>
@@ -593,8 +603,10 @@
                         <artifactId>maven-surefire-plugin</artifactId>
                         <configuration>
                             <systemPropertyVariables>
+                                <nightly>${nightly}</nightly>
                                 <crash.points>${crash.points}</crash.points>
                                 <crash.damages>${crash.damages}</crash.damages>
+                                <crash.replicas>${crash.replicas}</crash.replicas>
                                 <crash.timerSteps>${crash.timerSteps}</crash.timerSteps>
                                 <crash.timerStepsWithDamage>${crash.timerStepsWithDamage}</crash.timerStepsWithDamage>
                                 <crash.delayCuts>${crash.delayCuts}</crash.delayCuts>

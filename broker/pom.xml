@@ -16,6 +16,8 @@
 
     <properties>
         <bench.skip>false</bench.skip>
+        <!-- Little is built beside this module, and most of its tests wait. -->
+        <test.forks>5</test.forks>
     </properties>
 
     <dependencies>

@@ -15,24 +15,14 @@
     <description>Where everything meets: mqadmin, standalone, scripts, archives, end-to-end tests</description>
 
     <properties>
+        <!-- This module is built alone, and most of its tests wait. -->
+        <test.forks>5</test.forks>
+        <!-- The long tests, in the packages simulation and below e2e, come first. -->
+        <test.order>reversealphabetical</test.order>
         <!-- How many queues ManyQueuesIT fills. -->
         <manyQueues>2000</manyQueues>
-        <!-- Whether ManyBrokersIT starts all 1,000 brokers. -->
-        <manyBrokers.full>false</manyBrokers.full>
         <!-- How often FailoverIT plays each fault. -->
         <failover.rounds>1</failover.rounds>
-        <!-- Whether MetricsLikeApacheIT runs. -->
-        <metrics.apache>false</metrics.apache>
-        <!-- Whether e2e.access plays all combinations, and those with Apache's broker. -->
-        <access.matrix>false</access.matrix>
-        <!-- Whether MessagingOnApacheIT runs. -->
-        <console.apache>false</console.apache>
-        <!-- Whether NodeSdkIT and Apache's slow POP retries run, and SdkFailoverIT limits the pause. -->
-        <sdk.nightly>false</sdk.nightly>
-        <!-- Whether GrowthIT runs. -->
-        <growth.live>false</growth.live>
-        <!-- Whether the tests of deploy/ run. They need Helm, Docker Compose and systemd-analyze. -->
-        <deployment.tools>false</deployment.tools>
         <!-- How often KilledMasterIT and CopyIT kill a broker. -->
         <dedup.kills>2</dedup.kills>
         <copy.kills>2</copy.kills>
@@ -416,20 +406,17 @@
                         <configuration>
                             <argLine>${test.jvm.args}</argLine>
                             <forkCount>${test.forks}</forkCount>
-                            <!-- The long ones, in the packages below e2e, come first. -->
-                            <runOrder>reversealphabetical</runOrder>
+                            <runOrder>${test.order}</runOrder>
                             <trimStackTrace>false</trimStackTrace>
                             <redirectTestOutputToFile>true</redirectTestOutputToFile>
+                            <environmentVariables>
+                                <!-- For our scripts. -->
+                                <JAVA_OPT>${test.compilers}</JAVA_OPT>
+                            </environmentVariables>
                             <systemPropertyVariables>
+                                <nightly>${nightly}</nightly>
                                 <manyQueues>${manyQueues}</manyQueues>
-                                <manyBrokers.full>${manyBrokers.full}</manyBrokers.full>
                                 <failover.rounds>${failover.rounds}</failover.rounds>
-                                <metrics.apache>${metrics.apache}</metrics.apache>
-                                <access.matrix>${access.matrix}</access.matrix>
-                                <console.apache>${console.apache}</console.apache>
-                                <sdk.nightly>${sdk.nightly}</sdk.nightly>
-                                <growth.live>${growth.live}</growth.live>
-                                <deployment.tools>${deployment.tools}</deployment.tools>
                                 <dedup.kills>${dedup.kills}</dedup.kills>
                                 <copy.kills>${copy.kills}</copy.kills>
                                 <soak.minutes>${soak.minutes}</soak.minutes>
@@ -455,14 +442,7 @@
             <id>nightly</id>
             <properties>
                 <manyQueues>100000</manyQueues>
-                <manyBrokers.full>true</manyBrokers.full>
                 <failover.rounds>10</failover.rounds>
-                <metrics.apache>true</metrics.apache>
-                <access.matrix>true</access.matrix>
-                <console.apache>true</console.apache>
-                <sdk.nightly>true</sdk.nightly>
-                <growth.live>true</growth.live>
-                <deployment.tools>true</deployment.tools>
                 <dedup.kills>20</dedup.kills>
                 <copy.kills>20</copy.kills>
                 <soak.minutes>60</soak.minutes>

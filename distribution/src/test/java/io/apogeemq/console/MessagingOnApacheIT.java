@@ -11,6 +11,7 @@ import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.ApacheServers;
 import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.remoting.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,11 +20,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The pages about messages and groups on RocketMQ's own servers. */
-@EnabledIfSystemProperty(named = "console.apache", matches = "true")
+@Nightly
 class MessagingOnApacheIT {
     @Test
     void showsWhatTheClusterCanTellAndSaysWhatItCannot(@TempDir Path home) throws IOException {

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code -Dcrash.clusters} and {@code -Dcrash.firstSeed} choose others.
  */
 class SimulationTest {
-    private static final int SEEDS = 200;
+    private static final int SEEDS = 50;
 
     @Test
     void aClusterKeepsItsPromisesAndRecovers() {

@@ -14,6 +14,7 @@ import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.UserType;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.Peer;
 import io.apogeemq.e2e.PeerProcess;
 import io.apogeemq.remoting.command.SerializeType;
@@ -36,7 +37,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass
 @MethodSource("setups")
 class ApacheAccessIT {
-    private static final boolean IS_WHOLE = Boolean.getBoolean("access.matrix");
     private static final Path FOLDER = Install.folderFor(ApacheAccessIT.class);
     private static final Credentials WRONG = new Credentials(APP.accessKey(), "not-the-secret");
     private static final Credentials POWERLESS =
@@ -58,7 +58,7 @@ class ApacheAccessIT {
 
     /** The default build has each value of each dimension once, the nightly one each pair of values. */
     static List<Setup> setups() {
-        if (!IS_WHOLE) {
+        if (!Nightly.IS_ON) {
             return List.of(
                     new Setup(Peer.ROCKETMQ_5, SerializeType.ROCKETMQ, false, Model.USERS),
                     new Setup(Peer.ROCKETMQ_4, SerializeType.JSON, true, Model.PLAIN_ACL));
@@ -75,7 +75,7 @@ class ApacheAccessIT {
     }
 
     static List<String> scenarios() {
-        return IS_WHOLE
+        return Nightly.IS_ON
                 ? List.of(
                         "send-sync",
                         "send-oneway",
@@ -175,7 +175,7 @@ class ApacheAccessIT {
     @MethodSource("scenarios")
     void aUserWithTheRightsToSendAndConsumeCanWork(String scenario) {
         // The client of 5.x holds traces back for several seconds.
-        assumeTrue(IS_WHOLE || setup.peer == Peer.ROCKETMQ_4 || !scenario.equals("trace"));
+        assumeTrue(Nightly.IS_ON || setup.peer == Peer.ROCKETMQ_4 || !scenario.equals("trace"));
         witness.signAs(APP);
 
         witness.play(scenario);
@@ -217,7 +217,7 @@ class ApacheAccessIT {
 
     @Test
     void mqadminManagesUsersAndTheirRules() {
-        assumeTrue(IS_WHOLE && setup.peer == Peer.ROCKETMQ_5 && setup.model == Model.USERS);
+        assumeTrue(Nightly.IS_ON && setup.peer == Peer.ROCKETMQ_5 && setup.model == Model.USERS);
         String at = " -b " + cluster.address("a");
         Credentials made = new Credentials("made", "its-second-secret");
         String create = "updateTopic -t Made" + at;

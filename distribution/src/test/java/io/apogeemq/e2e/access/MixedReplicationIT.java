@@ -10,17 +10,17 @@ import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.ApacheBroker;
 import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OurClients;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Apache's broker and ours follow each other while both have access control. */
-@EnabledIfSystemProperty(named = "access.matrix", matches = "true")
+@Nightly
 class MixedReplicationIT {
     private static final Settings GROUP =
             Settings.NONE

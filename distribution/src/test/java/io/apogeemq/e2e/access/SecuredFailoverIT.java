@@ -6,6 +6,7 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.Peer;
 import io.apogeemq.e2e.PeerProcess;
 import io.apogeemq.e2e.ServerProcess;
@@ -22,13 +23,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Masters are killed under Apache's clients, with access control and enforced TLS in the files of all
  * servers. The witness's {@code Ledger} checks what the clients have seen.
  */
-@EnabledIfSystemProperty(named = "access.matrix", matches = "true")
+@Nightly
 class SecuredFailoverIT {
     private static final Path FOLDER = Install.folderFor(SecuredFailoverIT.class);
     private static final String SCENARIO = "failover";

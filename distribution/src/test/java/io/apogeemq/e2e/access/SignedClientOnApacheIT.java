@@ -2,12 +2,12 @@ package io.apogeemq.e2e.access;
 
 import io.apogeemq.e2e.ApacheServers;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Apache's broker accepts our signatures. */
-@EnabledIfSystemProperty(named = "access.matrix", matches = "true")
+@Nightly
 class SignedClientOnApacheIT extends SignedClientScenarios {
     private static ApacheServers servers;
 

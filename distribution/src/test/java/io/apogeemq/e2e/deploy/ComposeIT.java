@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.OurClients;
 import io.apogeemq.e2e.Received;
@@ -18,10 +19,9 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The Compose file's service becomes healthy, and keeps its messages in its volume. */
-@EnabledIfSystemProperty(named = "deployment.tools", matches = "true")
+@Nightly
 class ComposeIT {
     @AutoClose private final Stage stage = new Stage(ComposeIT.class);
     private final int namesrvPort = TestPorts.next();

@@ -12,6 +12,7 @@ import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.OurClients;
 import io.apogeemq.e2e.Received;
@@ -26,12 +27,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The chart gives a cluster that keeps its messages while pods die and return at other addresses. */
-@EnabledIfSystemProperty(named = "deployment.tools", matches = "true")
+@Nightly
 class HelmChartIT {
     private static final String NAMESPACE = "shop";
     private static final String IMAGE = "--set=image=apogeemq:test";

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.OurClients;
 import io.apogeemq.remoting.server.TestPorts;
@@ -16,10 +17,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The units are valid, and their commands start and stop as systemd expects. */
-@EnabledIfSystemProperty(named = "deployment.tools", matches = "true")
+@Nightly
 class SystemdIT {
     private static final String HOST = "machine";
 

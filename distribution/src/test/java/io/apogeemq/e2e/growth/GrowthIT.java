@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.Peer;
 import io.apogeemq.e2e.ServerProcess;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * While Apache's clients send and consume, a topic gets more queues in order, moves through kills of
  * mqadmin and both brokers, grows to three brokers and shrinks to two.
  */
-@EnabledIfSystemProperty(named = "growth.live", matches = "true")
+@Nightly
 class GrowthIT {
     private final Install install = Install.shared();
     private final Map<String, ServerProcess> brokers = new TreeMap<>();

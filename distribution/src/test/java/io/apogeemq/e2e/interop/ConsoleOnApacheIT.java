@@ -10,13 +10,13 @@ import io.apogeemq.console.ConsoleConfig;
 import io.apogeemq.console.Http;
 import io.apogeemq.e2e.ApacheServers;
 import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.Nightly;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console in front of Apache's own servers. It runs with the long tests of the nightly build. */
-@EnabledIfSystemProperty(named = "growth.live", matches = "true")
+@Nightly
 class ConsoleOnApacheIT {
     @Test
     void showsTopicsAndBrokersAndSaysWhatTheyCannotTell(@TempDir Path folder) {

@@ -12,6 +12,7 @@ import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.e2e.ApacheServers;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.OurClients;
 import io.apogeemq.e2e.OurServers;
@@ -31,10 +32,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** What monitors Apache's broker can monitor ours. */
-@EnabledIfSystemProperty(named = "metrics.apache", matches = "true")
+@Nightly
 class MetricsLikeApacheIT {
     private static final String GROUP = "readers";
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([^\"]*)\"");

@@ -5,6 +5,7 @@ import io.apogeemq.e2e.OurServers;
 import io.apogeemq.e2e.Peer;
 import io.apogeemq.e2e.PeerProcess;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +21,9 @@ class MissingSlaveIT {
                         PeerProcess.start(
                                 Peer.ROCKETMQ_5,
                                 FOLDER.resolve("witness"),
-                                servers.nameServers())) {
+                                servers.nameServers(),
+// Else it finds its retry topic after 20 seconds.
+List.of("-Drocketmq.client.rebalance.waitInterval=1000"))) {
             witness.play("retry-dead");
             witness.play("request-reply");
         }

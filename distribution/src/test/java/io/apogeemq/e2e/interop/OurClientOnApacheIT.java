@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apogeemq.e2e.ApacheServers;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.Servers;
 import io.apogeemq.e2e.diagnosis.ApacheClusterChecks;
 import org.junit.jupiter.api.AfterAll;
@@ -33,6 +34,7 @@ class OurClientOnApacheIT extends OurClientScenarios {
 
     /** Apache's broker 5.5.0 unmaps its files in a way that Java 25 refuses: it can't start again. */
     @Test
+    @Nightly
     @Override
     void goesOnWhenTheBrokerIsRestarted() throws InterruptedException {
         assumeBrokerCanRestart();
@@ -40,6 +42,7 @@ class OurClientOnApacheIT extends OurClientScenarios {
     }
 
     @Test
+    @Nightly
     @Override
     void aQueueStaysInOrderWhenItsBrokerIsKilled() throws Exception {
         assumeBrokerCanRestart();

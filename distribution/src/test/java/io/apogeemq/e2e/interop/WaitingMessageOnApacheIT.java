@@ -2,6 +2,7 @@ package io.apogeemq.e2e.interop;
 
 import io.apogeemq.e2e.ApacheServers;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.Servers;
 import java.util.HashMap;
 import java.util.Map;
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
 /** Messages that wait at Apache's broker, with our client library. */
+@Nightly
 class WaitingMessageOnApacheIT extends WaitingMessageScenarios {
     private static Servers servers;
 

@@ -3,6 +3,7 @@ package io.apogeemq.e2e.registrations;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.ServerProcess;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
  * others start a quarter, with a quarter of the heap.
  */
 class ManyBrokersIT {
-    private static final boolean IS_FULL_SIZE = Boolean.getBoolean("manyBrokers.full");
+    private static final boolean IS_FULL_SIZE = Nightly.IS_ON;
 
     @Test
     void routesToManyBrokersThatStartAtOnce() {

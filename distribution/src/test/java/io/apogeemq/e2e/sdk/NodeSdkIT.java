@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.Programs;
 import io.apogeemq.e2e.Received;
@@ -17,10 +18,9 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** RocketMQ's Node.js SDK works with two masters through a slave's gateway. It comes from npm. */
-@EnabledIfSystemProperty(named = "sdk.nightly", matches = "true")
+@Nightly
 class NodeSdkIT {
     private static final Path FOLDER = Install.folderFor(NodeSdkIT.class).toAbsolutePath();
     private static final Path PEER = Path.of("src/test/peers/sdk-node").toAbsolutePath();

@@ -6,6 +6,7 @@ import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.PeerProcess;
 import io.apogeemq.e2e.ServerProcess;
 import io.apogeemq.e2e.dedup.ElectedPair;
@@ -57,7 +58,7 @@ class SdkFailoverIT {
             load.stop();
             String seen = load.end();
             System.out.println("master killed under an SDK's load: " + seen);
-            if (Boolean.getBoolean("sdk.nightly")) {
+            if (Nightly.IS_ON) {
                 assertTrue(
                         PeerProcess.number(seen, "longestPauseMillis=") <= NIGHTLY_PAUSE_MILLIS,
                         seen);

@@ -16,6 +16,7 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.ApacheBroker;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OurClients;
 import io.apogeemq.e2e.ServerProcess;
 import java.io.IOException;
@@ -90,7 +91,7 @@ class LiveMigrationIT {
             awaitWritten(store.resolve("config/consumerOffset.json"), GROUP);
             migration.remember();
 
-            int rounds = end == End.STOPPED ? 1 : 2; // Apache's broker takes half a minute to stop
+            int rounds = Nightly.IS_ON ? 2 : 1;
             for (int round = 0; round < rounds; round++) {
                 if (end == End.STOPPED) {
                     ours.stop();

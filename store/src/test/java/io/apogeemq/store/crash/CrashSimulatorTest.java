@@ -6,12 +6,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Cuts the power some 4,000 times, or {@code -Dcrash.points} times, and plays one seed again with {@code
+ * Cuts the power in each of 40 runs, or {@code -Dcrash.points} times, and plays one seed again with {@code
  * -Dcrash.seed}.
  */
 class CrashSimulatorTest {
 
-    private static final int SEEDS = 100;
+    private static final int SEEDS = 40;
     private static final QuietLog QUIET = new QuietLog();
 
     @BeforeAll

@@ -28,12 +28,12 @@ class DamageCampaignTest {
 
     @Test
     void damageOfDerivedFilesCostsNothing() {
-        play(DamageCampaign::playDerived, 8);
+        play(DamageCampaign::playDerived);
     }
 
     @Test
     void damageOfTheLogCostsAtMostWhatWasHitAndIsReported() {
-        play(DamageCampaign::playLog, 4);
+        play(DamageCampaign::playLog);
     }
 
     /** One damage, and what becomes of it. */
@@ -41,7 +41,7 @@ class DamageCampaignTest {
         void play(DamageCampaign campaign, SplittableRandom random) throws IOException;
     }
 
-    private static void play(Round round, int stores) {
+    private static void play(Round round) {
         Long replayed = Long.getLong("damage.seed");
         if (replayed != null) {
             OwnThread.run(() -> play(round, replayed));
@@ -49,7 +49,7 @@ class DamageCampaignTest {
         }
         SeedRuns.playFixed(
                 "damages",
-                stores,
+                Shape.values().length,
                 seed -> {
                     OwnThread.run(() -> play(round, seed));
                     return DAMAGES_OF_ONE_STORE;

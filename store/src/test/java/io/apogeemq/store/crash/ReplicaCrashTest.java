@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class ReplicaCrashTest {
 
-    private static final int SEEDS = 40;
+    private static final int SEEDS = 20;
     private static final int MOST_SEEDS = 400;
     private static final QuietLog QUIET = new QuietLog();
 

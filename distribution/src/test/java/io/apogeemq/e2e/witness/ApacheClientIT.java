@@ -1,4 +1,4 @@
-package io.apogeemq.e2e.interop;
+package io.apogeemq.e2e.witness;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -15,6 +15,7 @@ import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.e2e.ApacheServers;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OurClients;
 import io.apogeemq.e2e.OurServers;
 import io.apogeemq.e2e.Peer;
@@ -33,19 +34,22 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Apache's own clients work with our NameServer and broker as with Apache's. The scenarios are in the
  * witness program, which checks for itself. {@code -De2e.servers=apache} plays them on Apache's servers:
  * a scenario that fails there as well is wrong.
+ *
+ * <p>The older client sends every kind of request in each build. What only combines these requests
+ * in another way, it plays in the nightly one.
  */
 @ParameterizedClass
 @EnumSource(Peer.class)
@@ -133,24 +137,42 @@ class ApacheClientIT {
             strings = {
                 "send-new-topic",
                 "lite-assign",
-                "lite-successor",
-                "lite-rewind",
-                "tool-rewind",
-                "topic-recreated",
-                "push-successor",
                 "retry-dead",
-                "retry-orderly",
                 "sql-pull",
                 "transactions",
                 "query-key",
                 "query-id",
                 "trace",
                 "rebalance",
-                "sql-invalid",
-                "sql-changed"
+                "sql-invalid"
             })
     void clientsComeAndGo(String scenario) {
         witness.play(scenario);
+    }
+
+    @Order(3)
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "lite-successor",
+                "lite-rewind",
+                "tool-rewind",
+                "topic-recreated",
+                "push-successor",
+                "retry-orderly",
+                "sql-changed"
+            })
+    void consumersGoOnAtTheRightMessage(String scenario) {
+        assumeNewestOrNightly();
+        witness.play(scenario);
+    }
+
+    private void assumeNewestOrNightly() {
+        assumeTrue(peer == Peer.ROCKETMQ_5 || Nightly.IS_ON, "in the nightly build");
+    }
+
+    static List<String> endsOfTheBroker() {
+        return Nightly.IS_ON ? List.of("stopped", "killed") : List.of("killed");
     }
 
     /** 4.9 clients pause for up to 30 s after a reset. Apache's broker tells only one member. */
@@ -174,7 +196,7 @@ class ApacheClientIT {
     /** The client waits ten seconds at least. */
     @Order(3)
     @Test
-    @EnabledIfSystemProperty(named = "sdk.nightly", matches = "true")
+    @Nightly
     void poppedMessagesThatFailComeAgain() {
         assumeTrue(peer == Peer.ROCKETMQ_5);
         witness.play("pop-retry");
@@ -262,8 +284,9 @@ class ApacheClientIT {
 
     @Order(6)
     @ParameterizedTest
-    @ValueSource(strings = {"stopped", "killed"})
+    @MethodSource("endsOfTheBroker")
     void clientsGoOnWhenTheBrokerComesBack(String how) {
+        assumeNewestOrNightly();
         witness.begin("endure");
         awaitMore("acknowledged=", 0);
         awaitMore("received=", 0);
@@ -285,8 +308,9 @@ class ApacheClientIT {
 
     @Order(4)
     @ParameterizedTest
-    @ValueSource(strings = {"stopped", "killed"})
+    @MethodSource("endsOfTheBroker")
     void transactionsEndOnceWhateverHappensToTheBroker(String how) {
+        assumeNewestOrNightly();
         assumeTrue(servers instanceof OurServers, "Apache's broker delivers some of them twice");
         String scenario = "transactions-endure";
         witness.begin(scenario);
