@@ -86,7 +86,7 @@ run_java() {
     fi
     # JVM warnings go to standard error, because scripts parse standard output. The JVM ignores an outdated
     # class archive, as in a copied installation.
-    # A later second compiler and no leak detector in Netty make a start cheaper.
+    # A later second compiler and neither leak detector nor flight recorder events in Netty make a start cheaper.
     # The unquoted words are lists of options: they are split, but not expanded as file patterns.
     set -f
     # shellcheck disable=SC2046,SC2086
@@ -94,7 +94,7 @@ run_java() {
         $(native_access) $(heap_option "$heap") "-XX:MaxDirectMemorySize=$direct" \
         -Xss512k -XX:ReservedCodeCacheSize=48m -XX:-UsePerfData \
         -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=30000 \
-        -Dio.netty.leakDetection.level=disabled \
+        -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false \
         -XX:+ExitOnOutOfMemoryError -XX:+HeapDumpOnOutOfMemoryError "-XX:HeapDumpPath=$state_dir/logs" \
         ${JAVA_OPT:-} \
         "-Dapogeemq.home=$APOGEE_HOME" "-Dapogeemq.program=$program" \
@@ -145,7 +145,7 @@ make_class_archive() {
         unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS # heap, collector and agents of the server
         nice -n 10 "$JAVA" $(native_access) -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xlog:disable \
             "-XX:ArchiveClassesAtExit=$archive.part" \
-            "-Dapogeemq.home=$APOGEE_HOME" -Dapogeemq.program=class-archive -Dapogeemq.logLevel=ERROR \
+            "-Dapogeemq.home=$APOGEE_HOME" -Dapogeemq.program=class-archive -Dapogeemq.logLevel=ERROR -Dio.netty.jfr.enabled=false \
             -cp "$APOGEE_HOME/lib/*" io.apogeemq.server.QuickstartMain --freePorts --messages 2000 \
             && rm -f "$archive_dir"/classes-*.jsa && mv "$archive.part" "$archive"
         rm -f "$making" "$archive.part"

@@ -59,6 +59,7 @@ final class Servers implements AutoCloseable {
 
     /** @param settings of the broker; they override the defaults */
     Servers(Map<String, String> settings) {
+        Preload.begin();
         try {
             directory = createDirectory();
             stops.push(this::deleteDirectory);
