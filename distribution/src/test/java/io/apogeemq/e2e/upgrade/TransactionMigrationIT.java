@@ -7,6 +7,7 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.e2e.ApacheBroker;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.Peer;
 import io.apogeemq.e2e.PeerProcess;
 import io.apogeemq.e2e.ServerProcess;
@@ -17,9 +18,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * Apache's client goes on with its transactions while the store moves from Apache's broker to ours
- * and back. Whoever has it finds the open transactions of the other. In the end each committed
- * message is there once.
+ * Apache's client goes on with its transactions while the store moves from Apache's broker to ours,
+ * and in the nightly build back. Whoever has it finds the open transactions of the other. In the end
+ * each committed message is there once.
  */
 class TransactionMigrationIT {
     private static final int FIRST_JAVA_ON_WHICH_THE_PEER_CANNOT_RESTART = 25;
@@ -60,15 +61,12 @@ class TransactionMigrationIT {
             witness.begin(SCENARIO);
             awaitMore();
 
-            for (int i = 0; i < 2; i++) {
-                theirs.stop();
-                ours.start();
+            moveToOurs(theirs, ours);
+            if (Nightly.IS_ON) {
+                ours.stop();
+                theirs.start();
                 awaitMore();
-                if (i == 0) {
-                    ours.stop();
-                    theirs.start();
-                    awaitMore();
-                }
+                moveToOurs(theirs, ours);
             }
 
             witness.say("stop");
@@ -78,6 +76,12 @@ class TransactionMigrationIT {
             witness.end(SCENARIO);
             assertEquals(List.of(), ours.logged("ERROR"));
         }
+    }
+
+    private void moveToOurs(ApacheBroker theirs, ServerProcess ours) {
+        theirs.stop();
+        ours.start();
+        awaitMore();
     }
 
     private void awaitMore() {
