@@ -61,7 +61,8 @@ public final class ApacheBroker implements AutoCloseable {
                         name,
                         folder,
                         Map.of("ROCKETMQ_HOME", folder.toString()),
-                        QuickJvm.command(heap,
+                        QuickJvm.command(
+                                heap,
                                 "-XX:MaxDirectMemorySize=256m",
                                 "-Duser.home=" + folder.resolve("home"),
                                 "-cp",

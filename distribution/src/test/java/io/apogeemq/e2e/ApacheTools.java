@@ -18,7 +18,8 @@ public final class ApacheTools implements AutoCloseable {
                         "apache-tools",
                         folder,
                         Map.of("ROCKETMQ_HOME", folder.toString()),
-                        QuickJvm.command("-Xmx96m",
+                        QuickJvm.command(
+                                "-Xmx96m",
                                 "-Duser.home=" + folder.resolve("home"),
                                 "-cp",
                                 peer.clientClassPath(),

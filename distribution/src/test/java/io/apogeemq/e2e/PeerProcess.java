@@ -28,15 +28,16 @@ public final class PeerProcess implements AutoCloseable {
             Peer peer, Path folder, String nameServers, List<String> javaOptions) {
         Path home = folder.resolve("home");
         List<String> command =
-                QuickJvm.command("-Xmx160m",
-                                "-Dfile.encoding=UTF-8",
-                                // One late answer must not fail the sends beside it.
-                                "-Dcom.rocketmq.remoting.client.closeSocketIfTimeout=false",
-                                "-Duser.home=" + home,
-                                "-cp",
-                                peer.clientClassPath(),
-                                "io.apogeemq.witness.Witness",
-                                nameServers);
+                QuickJvm.command(
+                        "-Xmx160m",
+                        "-Dfile.encoding=UTF-8",
+                        // One late answer must not fail the sends beside it.
+                        "-Dcom.rocketmq.remoting.client.closeSocketIfTimeout=false",
+                        "-Duser.home=" + home,
+                        "-cp",
+                        peer.clientClassPath(),
+                        "io.apogeemq.witness.Witness",
+                        nameServers);
         command.addAll(1, javaOptions);
         OsProcess process =
                 OsProcess.start(

@@ -127,7 +127,8 @@ class KilledMasterIT {
         Path folder = FOLDER.resolve("apache");
         List<String> command =
                 new ArrayList<>(
-                        QuickJvm.command("-Xmx160m",
+                        QuickJvm.command(
+                                "-Xmx160m",
                                 "-Duser.home=" + folder,
                                 "-cp",
                                 Peer.ROCKETMQ_5.clientClassPath(),

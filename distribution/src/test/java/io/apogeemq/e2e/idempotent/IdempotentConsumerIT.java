@@ -256,7 +256,8 @@ class IdempotentConsumerIT {
     }
 
     private static OsProcess java(String name, String classPath, String... mainAndArguments) {
-        List<String> command = QuickJvm.command("-Xmx160m", "-Duser.home=" + FOLDER, "-cp", classPath);
+        List<String> command =
+                QuickJvm.command("-Xmx160m", "-Duser.home=" + FOLDER, "-cp", classPath);
         command.addAll(List.of(mainAndArguments));
         return OsProcess.start(name, FOLDER, Map.of(), command);
     }

@@ -22,8 +22,8 @@ class MissingSlaveIT {
                                 Peer.ROCKETMQ_5,
                                 FOLDER.resolve("witness"),
                                 servers.nameServers(),
-// Else it finds its retry topic after 20 seconds.
-List.of("-Drocketmq.client.rebalance.waitInterval=1000"))) {
+                                // Else it finds its retry topic after 20 seconds.
+                                List.of("-Drocketmq.client.rebalance.waitInterval=1000"))) {
             witness.play("retry-dead");
             witness.play("request-reply");
         }

@@ -30,7 +30,10 @@ final class SdkProcess implements AutoCloseable {
 
     /** A JVM that starts quickly. */
     SdkProcess(String release, Path folder) {
-        this(release, folder, Stream.concat(Stream.of("-Xmx256m"), QuickJvm.OPTIONS.stream()).toList());
+        this(
+                release,
+                folder,
+                Stream.concat(Stream.of("-Xmx256m"), QuickJvm.OPTIONS.stream()).toList());
     }
 
     SdkProcess(String release, Path folder, List<String> javaOptions) {

@@ -23,7 +23,8 @@ final class Preload implements Runnable {
 
     /** Returns at once. Call it before Netty is used. */
     static void begin() {
-        // Netty's events would load the flight recorder. Relocation renames this key with our Netty.
+        // Netty's events would load the flight recorder. Relocation renames this key with our
+        // Netty.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
         Thread thread = new Thread(new Preload(), "embedded-broker-preload");
         thread.setDaemon(true);
@@ -40,9 +41,9 @@ final class Preload implements Runnable {
     /** Loads and verifies, but runs no initializer: two threads could deadlock in those. */
     private void load(Class<?> type) {
         if (type.getName().startsWith(PREFIX) && loaded.add(type)) {
-                for (Field field : type.getDeclaredFields()) {
-                    load(field.getType());
-                }
+            for (Field field : type.getDeclaredFields()) {
+                load(field.getType());
+            }
         }
     }
 }
