@@ -142,9 +142,8 @@ public final class DispatchThread implements AutoCloseable {
                 trouble = "";
                 log.info("queue files can be written again physicalOffset={}", dispatched.value());
             }
-            if (recordsOfLastMilli >= HEAVY_RECORDS_PER_MILLI
-                    && dispatched.value() >= limit
-                    && !closing) {
+            boolean hasMore = dispatched.value() < limit || untilCaughtUp == 0;
+            if (recordsOfLastMilli >= HEAVY_RECORDS_PER_MILLI && !hasMore && !closing) {
                 thread.doze(DOZE_NANOS);
             }
             return dispatched.value() > from ? 0 : untilCaughtUp;
