@@ -24,8 +24,8 @@ import java.util.function.Predicate;
  * Counts messages sent to topics and delivered to groups, and computes their rates. A broker has
  * one for all its roles.
  *
- * <p>Hot: {@link #sent} and {@link #delivered} cost one or two hash lookups and a few additions to
- * striped counters, without lock or allocation.
+ * <p>Hot: {@link #sent} and {@link #delivered} cost one or two hash lookups and a few atomic
+ * additions, without lock or allocation.
  *
  * <p>Threads: any thread counts; one scheduler task calls {@link #sample} every ten seconds, which
  * visits only what changed.
@@ -42,9 +42,9 @@ public final class BrokerStats {
     private final ConcurrentMap<String, Inflow> intoTopics = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, ConcurrentMap<String, Outflow>> outByGroup =
             new ConcurrentHashMap<>(); // group, topic
-    private final Traffic into;
-    private final Traffic out;
-    private final Traffic missed;
+    private final Tally into;
+    private final Tally out;
+    private final Tally missed;
     private final LongAdder coldReads = new LongAdder();
     private final Latencies latencies = new Latencies();
 
@@ -60,36 +60,29 @@ public final class BrokerStats {
         this.clusterName = requireNonNull(clusterName, "clusterName");
         this.clock = requireNonNull(clock, "clock");
         long now = clock.millis();
-        this.into = Traffic.ofAll(changedTraffic, now);
-        this.out = Traffic.ofAll(changedTraffic, now);
-        this.missed = Traffic.ofAll(changedTraffic, now);
+        this.into = new Tally(changedTraffic, now, Traffic.Scope.BROKER);
+        this.out = new Tally(changedTraffic, now, Traffic.Scope.BROKER);
+        this.missed = new Tally(changedTraffic, now, Traffic.Scope.BROKER);
         this.today = dayOf(now);
     }
 
     /** Counts a stored message. Hot. */
     public void sent(String topic, MessageType type, int recordBytes) {
-        stored(topic, 1, recordBytes).sizes(type).record(recordBytes);
+        inflow(topic).add(type, recordBytes);
+        into.add(1, recordBytes);
     }
 
     /** Counts the records of a stored batch. Hot. */
     public void sent(String topic, long[] physicalOffsets, long endOffset) {
-        stored(topic, physicalOffsets.length, endOffset - physicalOffsets[0])
-                .sizes(MessageType.NORMAL)
-                .recordDistances(physicalOffsets, endOffset);
-    }
-
-    private Inflow stored(String topic, int messages, long bytes) {
-        Inflow inflow = inflow(topic);
-        inflow.traffic.add(messages, bytes);
-        into.add(messages, bytes);
-        return inflow;
+        inflow(topic).addBatch(physicalOffsets, endOffset);
+        into.add(physicalOffsets.length, endOffset - physicalOffsets[0]);
     }
 
     private Inflow inflow(String topic) {
         Inflow known = intoTopics.get(topic);
         return known != null
                 ? known
-                : intoTopics.computeIfAbsent(topic, name -> new Inflow(newTraffic()));
+                : intoTopics.computeIfAbsent(topic.intern(), name -> new Inflow(changedTraffic, clock.millis()));
     }
 
     /** Counts a committed transaction, and its message. */
@@ -232,7 +225,7 @@ public final class BrokerStats {
     /** Messages sent to a topic per second, over the last minute. */
     public double sendRate(String topic) {
         Inflow inflow = intoTopics.get(topic);
-        return inflow == null ? 0 : perSecond(inflow.traffic);
+        return inflow == null ? 0 : perSecond(inflow);
     }
 
     private double perSecond(Traffic traffic) {
@@ -272,7 +265,7 @@ public final class BrokerStats {
                 ZERO.filter(any -> split > 0 && isTopic.test(topic));
         return switch (name) {
             case "TOPIC_PUT_NUMS", "TOPIC_PUT_SIZE" ->
-                    in == null ? zeroOfTopic : view(in.traffic, column);
+                    in == null ? zeroOfTopic : view(in, column);
             case "GROUP_GET_NUMS", "GROUP_GET_SIZE" ->
                     got == null ? zeroOfGroup : view(got.traffic, column);
             case "SNDBCK_PUT_NUMS" ->
@@ -307,8 +300,8 @@ public final class BrokerStats {
         return new BrokerStatsItem(growth.amount(), growth.perSecond(), perRequest);
     }
 
-    private Traffic newTraffic() {
-        return Traffic.ofPart(changedTraffic, clock.millis());
+    private Tally newTraffic() {
+        return new Tally(changedTraffic, clock.millis(), Traffic.Scope.PART);
     }
 
     private static LocalDate dayOf(long millis) {

@@ -9,15 +9,15 @@ import java.util.function.Supplier;
  * <p>Threads: any.
  */
 public final class Outflow {
-    final Traffic traffic;
+    final Tally traffic;
     private final AtomicLong deadLetters = new AtomicLong();
-    private volatile Traffic sentBack; // null until the first; set under this monitor
+    private volatile Tally sentBack; // null until the first; set under this monitor
 
-    Outflow(Traffic traffic) {
+    Outflow(Tally traffic) {
         this.traffic = traffic;
     }
 
-    synchronized Traffic sentBack(Supplier<Traffic> ifFirst) {
+    synchronized Tally sentBack(Supplier<Tally> ifFirst) {
         if (sentBack == null) {
             sentBack = ifFirst.get();
         }

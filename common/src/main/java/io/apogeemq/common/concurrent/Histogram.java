@@ -1,26 +1,29 @@
 package io.apogeemq.common.concurrent;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Counts values in fixed buckets. A bucket takes the values up to its bound, and the last one all
  * that are larger.
  *
- * <p>Threads: any. Recording adds to two striped counters, without lock or allocation.
+ * <p>Threads: any. Recording adds to two counters that lie side by side, without lock or
+ * allocation: a broker has a histogram for each topic, and few of them are in the cache.
  */
 public final class Histogram {
+    private static final VarHandle CELL = MethodHandles.arrayElementVarHandle(long[].class);
+    private static final int SUM = 0;
+    private static final int MAX = 1;
+    private static final int COUNTS = 2;
+
     private final long[] bounds;
-    private final LongAdder[] counts;
-    private final LongAdder sum = new LongAdder();
-    private final AtomicLong max = new AtomicLong();
+    private final long[] cells;
 
     /** @param bounds ascending; shared with the caller, who must not change them */
     public Histogram(long[] bounds) {
         this.bounds = bounds;
-        this.counts = new LongAdder[bounds.length + 1];
-        Arrays.setAll(counts, bucket -> new LongAdder());
+        this.cells = new long[COUNTS + bounds.length + 1];
     }
 
     public void record(long value) {
@@ -61,17 +64,36 @@ public final class Histogram {
     }
 
     private void add(int bucket, int values, long total, long largest) {
-        counts[bucket].add(values);
-        sum.add(total);
-        if (largest > max.get()) {
-            max.accumulateAndGet(largest, Math::max);
+        CELL.getAndAdd(cells, COUNTS + bucket, (long) values);
+        CELL.getAndAdd(cells, SUM, total);
+        long max = cell(MAX);
+        while (largest > max && !CELL.compareAndSet(cells, MAX, max, largest)) {
+            max = cell(MAX);
         }
     }
 
+    private long cell(int index) {
+        return (long) CELL.getVolatile(cells, index);
+    }
+
+    /** Number of values so far. */
+    public long count() {
+        long count = 0;
+        for (int index = COUNTS; index < cells.length; index++) {
+            count += cell(index);
+        }
+        return count;
+    }
+
+    /** Sum of the values so far. */
+    public long sum() {
+        return cell(SUM);
+    }
+
     public Snapshot snapshot() {
-        long[] now = new long[counts.length];
-        Arrays.setAll(now, bucket -> counts[bucket].sum());
-        return new Snapshot(bounds, now, sum.sum(), max.get());
+        long[] now = new long[bounds.length + 1];
+        Arrays.setAll(now, bucket -> cell(COUNTS + bucket));
+        return new Snapshot(bounds, now, sum(), cell(MAX));
     }
 
     /** The counts at one moment. Immutable. */
