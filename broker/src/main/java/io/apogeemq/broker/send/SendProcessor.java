@@ -241,7 +241,7 @@ public final class SendProcessor implements RequestProcessor {
         }
         AppendRequest message =
                 new AppendRequest(
-                        waitsIn == null ? header.topic() : waitsIn,
+                        waitsIn == null ? topic.topicName() : waitsIn,
                         waitsIn == null ? queueId : Math.max(0, level - 1),
                         header.flag(),
                         MessageChecks.sysFlag(
@@ -277,7 +277,7 @@ public final class SendProcessor implements RequestProcessor {
         if (isHalf) {
             stats.sent(waitsIn, MessageType.TRANSACTION, receipt.recordBytes());
         } else {
-            count(header.topic(), waitsIn != null, properties, receipt.recordBytes());
+            count(topic.topicName(), waitsIn != null, properties, receipt.recordBytes());
         }
         String uniqueKey = properties.uniqueKey();
         ackPolicy.acknowledge(
@@ -378,7 +378,7 @@ public final class SendProcessor implements RequestProcessor {
         ByteBuffer body = body(request);
         BatchAppendRequest batch =
                 new BatchAppendRequest(
-                        header.topic(),
+                        topic.topicName(),
                         queueId,
                         MessageChecks.sysFlag(topic, header.sysFlag(), false),
                         header.bornTimestamp(),

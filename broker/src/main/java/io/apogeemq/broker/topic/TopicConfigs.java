@@ -241,12 +241,16 @@ public final class TopicConfigs implements StateTable {
 
     @Override
     public void apply(List<StateEntry> entries, long endOffset) {
-        update(
-                entries.stream()
-                        .filter(it -> !it.isRemoval())
-                        .map(it -> TopicConfigJson.fromJson(it.value()))
-                        .toList(),
-                entries.stream().filter(StateEntry::isRemoval).map(StateEntry::key).toList());
+        List<TopicConfig> wanted = new ArrayList<>();
+        List<String> unwanted = new ArrayList<>();
+        for (StateEntry entry : entries) {
+            if (entry.isRemoval()) {
+                unwanted.add(entry.key());
+            } else {
+                wanted.add(TopicConfigJson.fromJson(entry.value()));
+            }
+        }
+        update(wanted, unwanted);
     }
 
     @Override
@@ -278,7 +282,9 @@ public final class TopicConfigs implements StateTable {
 
     private void update(Collection<TopicConfig> wanted, List<String> unwanted) {
         List<TopicConfig> changed = new ArrayList<>();
-        for (TopicConfig topic : wanted) {
+        for (TopicConfig given : wanted) {
+            // The maps that a send passes have interned keys too, so its lookups compare no text.
+            TopicConfig topic = given.withTopicName(given.topicName().intern());
             if (!topic.equals(topics.put(topic.topicName(), topic))) {
                 changed.add(topic);
             }

@@ -29,7 +29,7 @@ public final class FrameDecoder {
 
     private static final int KEPT_HEADER_BYTES = 64 * 1024;
     private static final int USUAL_HEADER_BYTES = 512;
-    private static final int KEPT_STRINGS = 1024;
+    private static final int KEPT_STRINGS = 256; // an older one is dearer to fetch than to make
 
     private final int maxFrameBytes;
     private final HeaderReader json;

@@ -15,12 +15,14 @@ final class Utf8Strings {
     private static final int MAX_CACHED_LENGTH = 128;
 
     private final String[] slots;
+    private final int[] hashes; // spare a look at the wrong string, which is rarely in the CPU's cache
 
     /**
      * @param count size of the cache, a power of two
      */
     Utf8Strings(int count) {
         this.slots = new String[count];
+        this.hashes = new int[count];
     }
 
     String get(byte[] data, int offset, int length) {
@@ -36,11 +38,12 @@ final class Utf8Strings {
         }
         int slot = (hash ^ (hash >>> 15)) & (slots.length - 1);
         String kept = slots[slot];
-        if (kept != null && isAscii(kept, data, offset, length)) {
+        if (hashes[slot] == hash && kept != null && isAscii(kept, data, offset, length)) {
             return kept;
         }
         String fresh = new String(data, offset, length, StandardCharsets.UTF_8);
         slots[slot] = fresh;
+        hashes[slot] = hash;
         return fresh;
     }
 

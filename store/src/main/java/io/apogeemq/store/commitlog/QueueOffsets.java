@@ -18,7 +18,7 @@ public final class QueueOffsets {
     /** The offsets of one topic, created if needed. */
     OfTopic topic(String topic) {
         OfTopic known = topics.get(topic);
-        return known != null ? known : topics.computeIfAbsent(topic, OfTopic::new);
+        return known != null ? known : topics.computeIfAbsent(topic.intern(), OfTopic::new);
     }
 
     /** The same object, or a new one if the topic was forgotten since; append lock held. */

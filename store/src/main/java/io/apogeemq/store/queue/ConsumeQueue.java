@@ -51,7 +51,7 @@ public final class ConsumeQueue {
     private final LogView log;
     private final EntryRepair repair;
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock lock;
     private volatile long minOffset; // written under lock; right for a log that begins at minFor
     private volatile long minFor; // written under lock, after minOffset
     private volatile long maxOffset; // written under lock, after the entry
@@ -98,6 +98,7 @@ public final class ConsumeQueue {
         this.files = files;
         this.dirtyQueues = dirtyQueues;
         this.tails = tails;
+        this.lock = tails.lockOf(topic, queueId);
         this.log = log;
         this.repair = repair;
         this.minFor = log.minOffset();

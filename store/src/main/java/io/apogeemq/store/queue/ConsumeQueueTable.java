@@ -248,7 +248,7 @@ public final class ConsumeQueueTable implements DerivedStore {
     private ConsumeQueue put(String topic, int queueId) {
         ConsumeQueue queue =
                 new ConsumeQueue(
-                        topic,
+                        topic.intern(), // as in the broker's table: lookups then compare no text
                         queueId,
                         directoryOf(topic, queueId),
                         queueFiles,
@@ -256,7 +256,7 @@ public final class ConsumeQueueTable implements DerivedStore {
                         tails,
                         logView,
                         repair);
-        topics.compute(topic, (name, queues) -> with(queues, queue));
+        topics.compute(queue.topic(), (name, queues) -> with(queues, queue));
         return queue;
     }
 

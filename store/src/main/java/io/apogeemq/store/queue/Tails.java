@@ -2,7 +2,9 @@ package io.apogeemq.store.queue;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Limits the memory of all in-memory tails: above the limit, the oldest are written to their files,
@@ -13,12 +15,24 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class Tails {
 
+    private static final int LOCKS = 64;
+
     private final long limitBytes;
+    private final ReentrantLock[] locks = new ReentrantLock[LOCKS];
     private final AtomicLong bytes = new AtomicLong();
     private final ArrayDeque<ConsumeQueue> oldestFirst = new ArrayDeque<>(); // dispatch thread
 
     Tails(long limitBytes) {
         this.limitBytes = limitBytes;
+        Arrays.setAll(locks, any -> new ReentrantLock());
+    }
+
+    /**
+     * The lock of a queue's tail. Queues share a few, which stay in the CPU's cache; nobody holds two
+     * at a time.
+     */
+    ReentrantLock lockOf(String topic, int queueId) {
+        return locks[Math.floorMod(topic.hashCode() + queueId, LOCKS)];
     }
 
     /** Adds a queue that has a new tail. */
