@@ -45,6 +45,7 @@ public final class ConsumerOffsets {
     private final QueueEnds queueEnds;
     private final ConcurrentMap<String, ConcurrentMap<String, TopicPositions>> byGroup =
             new ConcurrentHashMap<>();
+    private final Set<String> knownTopics = ConcurrentHashMap.newKeySet(); // all above, or more
     private final Set<String> restartedGroups = ConcurrentHashMap.newKeySet();
     private volatile DataVersion version = DataVersion.NONE;
     private volatile boolean changed;
@@ -177,9 +178,12 @@ public final class ConsumerOffsets {
         return topics;
     }
 
-    /** The groups with offsets in the topic. */
+    /** The groups with offsets in the topic. Looks at all groups, but not for a new topic. */
     public SortedSet<String> groupsOf(String topic) {
         SortedSet<String> groups = new TreeSet<>();
+        if (!knownTopics.contains(topic)) {
+            return groups;
+        }
         byGroup.forEach(
                 (group, topics) -> {
                     TopicPositions positions = topics.get(topic);
@@ -199,6 +203,7 @@ public final class ConsumerOffsets {
 
     /** Removes a deleted topic. */
     void removeTopic(String topic) {
+        knownTopics.remove(topic); // first: a commit that comes in between adds it again
         for (Map<String, TopicPositions> topics : byGroup.values()) {
             if (topics.remove(topic) != null) {
                 noteChange();
@@ -311,8 +316,11 @@ public final class ConsumerOffsets {
     }
 
     private TopicPositions topicPositions(String group, String topic) {
-        return byGroup.computeIfAbsent(group, name -> new ConcurrentHashMap<>())
-                .computeIfAbsent(topic, name -> new TopicPositions());
+        TopicPositions positions =
+                byGroup.computeIfAbsent(group, name -> new ConcurrentHashMap<>())
+                        .computeIfAbsent(topic, name -> new TopicPositions());
+        knownTopics.add(topic);
+        return positions;
     }
 
     private static boolean isEmpty(TopicPositions positions) {
