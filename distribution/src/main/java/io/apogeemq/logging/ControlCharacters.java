@@ -13,7 +13,7 @@ public final class ControlCharacters {
 
     /** Returns the text as one line with Java's escapes; null for null. */
     public static String escape(String text) {
-        if (text == null || text.chars().noneMatch(ControlCharacters::isControl)) {
+        if (text == null || !hasControl(text)) {
             return text;
         }
         StringBuilder line = new StringBuilder();
@@ -30,6 +30,15 @@ public final class ControlCharacters {
             }
         }
         return line.toString();
+    }
+
+    private static boolean hasControl(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (isControl(text.charAt(i))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isControl(int c) {

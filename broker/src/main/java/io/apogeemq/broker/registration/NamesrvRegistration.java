@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -157,8 +158,12 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
                 CompletableFuture.allOf(each.toArray(CompletableFuture[]::new));
         if (!all.isDone()) {
             try {
-                scheduler.schedule(
-                        () -> all.complete(null), REGISTER_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+                Future<?> timeout =
+                        scheduler.schedule(
+                                () -> all.complete(null),
+                                REGISTER_TIMEOUT.toNanos(),
+                                TimeUnit.NANOSECONDS);
+                all.thenRun(() -> timeout.cancel(false));
             } catch (RejectedExecutionException e) {
                 all.complete(null); // the broker is closing
             }

@@ -6,6 +6,7 @@ import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.store.MessageStore;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -111,8 +112,12 @@ final class TableFile {
     /** Applies this table's part of a change. */
     void apply(List<StateEntry> entries, long startOffset, long endOffset) {
         appliedBelow = endOffset;
-        List<StateEntry> own =
-                entries.stream().filter(it -> it.table().equals(table.name())).toList();
+        List<StateEntry> own = new ArrayList<>();
+        for (StateEntry entry : entries) {
+            if (entry.table().equals(table.name())) {
+                own.add(entry);
+            }
+        }
         if (!own.isEmpty()) {
             changedAt(startOffset);
             table.apply(own, endOffset);

@@ -82,7 +82,8 @@ public final class BrokerStats {
         Inflow known = intoTopics.get(topic);
         return known != null
                 ? known
-                : intoTopics.computeIfAbsent(topic.intern(), name -> new Inflow(changedTraffic, clock.millis()));
+                : intoTopics.computeIfAbsent(
+                        topic.intern(), name -> new Inflow(changedTraffic, clock.millis()));
     }
 
     /** Counts a committed transaction, and its message. */
@@ -264,8 +265,7 @@ public final class BrokerStats {
         Optional<BrokerStatsData> zeroOfGroup =
                 ZERO.filter(any -> split > 0 && isTopic.test(topic));
         return switch (name) {
-            case "TOPIC_PUT_NUMS", "TOPIC_PUT_SIZE" ->
-                    in == null ? zeroOfTopic : view(in, column);
+            case "TOPIC_PUT_NUMS", "TOPIC_PUT_SIZE" -> in == null ? zeroOfTopic : view(in, column);
             case "GROUP_GET_NUMS", "GROUP_GET_SIZE" ->
                     got == null ? zeroOfGroup : view(got.traffic, column);
             case "SNDBCK_PUT_NUMS" ->

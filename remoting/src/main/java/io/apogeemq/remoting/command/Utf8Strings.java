@@ -15,7 +15,8 @@ final class Utf8Strings {
     private static final int MAX_CACHED_LENGTH = 128;
 
     private final String[] slots;
-    private final int[] hashes; // spare a look at the wrong string, which is rarely in the CPU's cache
+    private final int[]
+            hashes; // spare a look at the wrong string, which is rarely in the CPU's cache
 
     /**
      * @param count size of the cache, a power of two
