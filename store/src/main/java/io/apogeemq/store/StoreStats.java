@@ -8,7 +8,7 @@ import io.apogeemq.store.verify.ScrubStatus;
  *
  * @param refusedAppends refused messages and batches
  * @param rollOvers log files that were filled
- * @param allocationWaits appends that had to wait for blocks or the next file
+ * @param allocationWaits appends that allocated blocks or changed the file, which is usual in a fast log
  * @param dispatchLagBytes written but not visible yet
  * @param flushLagBytes written but not flushed yet
  * @param forces completed flushes of the log

@@ -44,7 +44,7 @@ public final class CommitLog {
 
         this.files = files;
         this.end = new LogEnd(config, files, writtenOffset, gate);
-        this.space = new LogSpace(config, end, gate, loops);
+        this.space = new LogSpace(config, end, gate, clock, loops);
         StoreTime time = new StoreTime(clock, lastStoreTimestamp);
         this.appends = new LogAppends(config, end, space, queueOffsets, time, recent, gate);
         this.numbering = new QueueNumbering(end, files, queueOffsets, time);

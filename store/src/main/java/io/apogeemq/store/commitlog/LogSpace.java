@@ -1,5 +1,6 @@
 package io.apogeemq.store.commitlog;
 
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.store.append.RefusalReason;
@@ -40,7 +41,7 @@ final class LogSpace implements FilePreallocator.Progress {
     /** Why an append is refused. */
     record Refusal(RefusalReason reason, String detail) {}
 
-    LogSpace(CommitLogConfig config, LogEnd end, WriteGate gate, Loops loops) {
+    LogSpace(CommitLogConfig config, LogEnd end, WriteGate gate, Clock clock, Loops loops) {
         this.config = config;
         this.end = end;
         this.gate = gate;
@@ -52,6 +53,7 @@ final class LogSpace implements FilePreallocator.Progress {
                         config.preallocateBytes(),
                         config.forcesBlocks(),
                         this,
+                        clock,
                         loops);
     }
 

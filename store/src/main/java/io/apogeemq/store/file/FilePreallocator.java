@@ -1,5 +1,6 @@
 package io.apogeemq.store.file;
 
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.store.append.WriteGate;
@@ -15,8 +16,10 @@ import org.slf4j.LoggerFactory;
  * Preallocates the CommitLog in the background: zeroed blocks ahead of the write position, and the
  * next file with its first blocks before the current one is full.
  *
- * <p>Writing zeros holds up appends to the same file, and flushing them holds up the disk. So it
- * hurries only up to the low-water mark, and fills the rest of the window in steps with pauses.
+ * <p>Writing zeros locks the file against appends, and flushing them takes the disk from records. So
+ * it works in steps with pauses, and stands aside while the log grows faster than that. Appenders
+ * then allocate one chunk at a time, whose zeros are overwritten before they reach the disk. See
+ * decision 21.
  *
  * <p>Threads: runs on the thread {@code preallocate}; appenders call {@link #require}, {@link
  * #prepareNext} and {@link #takeNext}. None of them holds the append lock during I/O.
@@ -32,7 +35,13 @@ public final class FilePreallocator implements AutoCloseable {
     /** Larger, since each costs a commit of the file system's journal. */
     private static final int FORCED_STEP_BYTES = 2 << 20;
 
-    private static final long PAUSE_NANOS_PER_BYTE = 100; // 20 MB/s: two turns a pause
+    /** Between two steps that are not flushed: 20 MiB a second at most. */
+    static final long PAUSE_NANOS = 25_000_000;
+
+    /** Flushed zeros get a fifth of the disk's time. */
+    static final int PAUSE_PER_FORCED_STEP = 4;
+
+    private static final long MIN_PAUSE_NANOS = 1_000_000;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The state of the log, as the preallocator needs it. */
@@ -58,13 +67,19 @@ public final class FilePreallocator implements AutoCloseable {
     private final int fileBytes;
     private final int windowBytes;
     private final boolean forcesBlocks;
+    private final int stepBytes;
     private final Progress progress;
+    private final Clock clock;
     private final Loop thread;
     private final ReentrantLock nextLock = new ReentrantLock();
 
     private volatile MappedFile next; // set under nextLock, taken by the holder of the append lock
     private volatile long takenOffset = -1; // written before next is cleared
     private volatile boolean failing;
+    private volatile boolean isPausing; // written by: preallocate
+    private long pausedAtOffset; // confined to the preallocate thread
+    private long pauseEndNanos; // the same
+    private long fastestStepNanos = Long.MAX_VALUE; // the same
     private volatile String trouble = ""; // written by: preallocate
 
     public FilePreallocator(
@@ -74,13 +89,16 @@ public final class FilePreallocator implements AutoCloseable {
             int windowBytes,
             boolean forcesBlocks,
             Progress progress,
+            Clock clock,
             Loops loops) {
         this.files = files;
         this.directory = directory;
         this.fileBytes = fileBytes;
         this.windowBytes = Math.min(windowBytes, fileBytes);
         this.forcesBlocks = forcesBlocks;
+        this.stepBytes = forcesBlocks ? FORCED_STEP_BYTES : STEP_BYTES;
         this.progress = progress;
+        this.clock = clock;
         this.thread =
                 loops.loop(
                         "preallocate",
@@ -95,7 +113,7 @@ public final class FilePreallocator implements AutoCloseable {
         thread.start();
     }
 
-    /** Blocks that should always be ready ahead of the write position. */
+    /** With fewer blocks than these ahead of the write position, appenders call {@link #wake}. */
     public int lowWaterBytes() {
         return windowBytes / 2;
     }
@@ -105,15 +123,19 @@ public final class FilePreallocator implements AutoCloseable {
         return trouble;
     }
 
+    /** Hot. Does not end a pause. */
     public void wake() {
-        thread.wake();
+        if (!isPausing) {
+            thread.wake();
+        }
     }
 
-    /** Allocates on the calling thread, because the background thread is behind. */
+    /** Allocates on the calling thread, to the end of a chunk. */
     public void require(MappedFile file, int upTo) throws IOException {
-        int ahead = progress.mayGrow() ? windowBytes / 16 : 0;
-        grow(() -> file.allocate(Math.min(fileBytes, Math.max(upTo, upTo + ahead))));
-        thread.wake();
+        int restOfChunk = -upTo & (MappedFile.CHUNK_BYTES - 1);
+        int ahead = progress.mayGrow() ? Math.min(restOfChunk, windowBytes / 16) : 0;
+        grow(() -> file.allocate(Math.max(upTo, upTo + ahead)));
+        wake();
     }
 
     /** Creates the next file unless it is ready. */
@@ -142,11 +164,17 @@ public final class FilePreallocator implements AutoCloseable {
     }
 
     private long turn() {
+        long pauseLeft = isPausing ? pauseEndNanos - clock.nanoTime() : 0;
+        if (pauseLeft > 0) {
+            return pauseLeft;
+        }
+        boolean isOutrun = isPausing && progress.appendedOffset() - pausedAtOffset > stepBytes;
+        isPausing = false;
         if (!progress.mayGrow()) {
             return RETRY_NANOS;
         }
         try {
-            long wait = step();
+            long wait = isOutrun ? standAside() : step();
             if (failing) {
                 failing = false;
                 trouble = "";
@@ -170,6 +198,11 @@ public final class FilePreallocator implements AutoCloseable {
         }
     }
 
+    private long standAside() throws IOException {
+        prepareNext(progress.currentFile().endOffset());
+        return pause();
+    }
+
     /** One bounded piece of work: at most one step. Returns how long to wait. */
     private long step() throws IOException {
         MappedFile current = progress.currentFile();
@@ -178,10 +211,11 @@ public final class FilePreallocator implements AutoCloseable {
             return 0; // an appender is rolling over: retry
         }
         int target = (int) Math.min(fileBytes, wholeChunks((long) position + windowBytes));
-        if (current.allocatedEnd() < target) {
+        MappedFile ahead = next;
+        boolean isNextUrgent = ahead == null && target == fileBytes;
+        if (current.allocatedEnd() < target && !isNextUrgent) {
             return prepare(current, target);
         }
-        MappedFile ahead = next;
         if (ahead == null) {
             prepareNext(current.endOffset());
             return 0;
@@ -200,16 +234,31 @@ public final class FilePreallocator implements AutoCloseable {
                 : position;
     }
 
-    /** Returns the pause that may follow; appenders end it at the low-water mark. */
+    /** Returns how long to wait. */
     private long prepare(MappedFile file, int target) throws IOException {
-        int step = forcesBlocks ? FORCED_STEP_BYTES : STEP_BYTES;
-        grow(() -> file.allocate(Math.min(target, file.allocatedEnd() + step)));
+        long startNanos = clock.nanoTime();
+        int upTo = (int) Math.min(target, (long) file.allocatedEnd() + stepBytes);
+        grow(() -> file.allocate(upTo));
         if (forcesBlocks) {
             file.forceBlocks();
         }
-        long ready = file.firstOffset() + file.allocatedEnd() - progress.appendedOffset();
-        boolean isDone = file.allocatedEnd() >= target;
-        return isDone || ready <= lowWaterBytes() ? 0 : step * PAUSE_NANOS_PER_BYTE;
+        if (upTo == target) {
+            return 0;
+        }
+        // The fastest, since one stall of the disk should not keep the thread aside for good.
+        fastestStepNanos = Math.min(fastestStepNanos, clock.nanoTime() - startNanos);
+        return pause();
+    }
+
+    private long pause() {
+        long nanos =
+                forcesBlocks
+                        ? Math.max(MIN_PAUSE_NANOS, PAUSE_PER_FORCED_STEP * fastestStepNanos)
+                        : PAUSE_NANOS;
+        pausedAtOffset = progress.appendedOffset();
+        pauseEndNanos = clock.nanoTime() + nanos;
+        isPausing = true;
+        return nanos;
     }
 
     private void grow(WriteGate.Growth step) throws IOException {
