@@ -29,17 +29,18 @@ class LogRoomTest {
                     clock);
 
     @Test
-    void theWindowFollowsWhatIsConfirmedInTime() {
-        fillAndConfirm(10 * MIB, 1);
-        assertEquals(4 * MIB, (double) room.windowBytes(), 10);
+    void aReserveLiesBeyondTheWindow() {
+        long window = room.windowBytes();
+        log.written += window - 1;
+        assertTrue(room.hasRoom());
 
-        fillAndConfirm(MIB / 2, 1);
-        assertEquals(LogRoom.MIN_WINDOW_BYTES, room.windowBytes());
+        log.written++;
+        assertFalse(room.hasRoom());
+        assertTrue(room.hasReserve());
+        assertEquals("flushing or the slaves are too slow", room.shortage());
 
-        fillAndConfirm(1000 * MIB, 3);
-        assertEquals(8 * MIB, room.windowBytes());
-        fillAndConfirm(1000 * MIB, 10);
-        assertEquals(64 * MIB, room.windowBytes());
+        log.written += window / 2;
+        assertFalse(room.hasReserve());
     }
 
     @Test
@@ -89,17 +90,6 @@ class LogRoomTest {
         assertFalse(room.hasRoom());
         clock.advance(Duration.ofNanos(FlushSteps.MAX_SLOPE_NANOS));
         assertTrue(room.hasRoom());
-    }
-
-    private void fillAndConfirm(long bytesPerSecond, int rounds) {
-        for (int round = 0; round < rounds; round++) {
-            long bytes = room.windowBytes();
-            log.written += bytes;
-            assertFalse(room.hasRoom());
-            clock.advance(Duration.ofNanos(bytes * 1_000_000_000 / bytesPerSecond));
-            log.forced = log.written;
-            confirmed.advance(log.written);
-        }
     }
 
     private void writeConfirmed(long bytes) {
