@@ -184,6 +184,24 @@ class DiskFaultTest {
     }
 
     @Test
+    void takesNothingMoreAfterAFailedForceOfPreallocatedBlocks() {
+        try (MessageStore store =
+                MessageStore.open(
+                        syncConfig(root),
+                        ArrivalListener.NONE,
+                        Clock.SYSTEM,
+                        files,
+                        Loops.threads())) {
+            files.fail(Operation.FORCE, LOG.and(path -> path.endsWith("0".repeat(20))), IO_ERROR);
+
+            store.start();
+
+            Awaitility.await().until(() -> !(store.state() instanceof StoreState.Writable));
+            expectFailStop(store, IO_ERROR);
+        }
+    }
+
+    @Test
     void takesNothingMoreWhenTheNameOfTheNextFileMayBeLost() {
         try (MessageStore store = openFaulty(config(root))) {
             append(store, "t", 0, "first");

@@ -58,7 +58,7 @@ public final class FilePreallocator implements AutoCloseable {
 
         long appendedOffset();
 
-        /** Handles a failed flush of the next file's name: nothing may be written to that file. */
+        /** Handles a failed flush of blocks or of the next file's name: what is on disk is unknown. */
         void onForceFailed(ForceFailed cause);
     }
 
@@ -240,7 +240,7 @@ public final class FilePreallocator implements AutoCloseable {
         int upTo = (int) Math.min(target, (long) file.allocatedEnd() + stepBytes);
         grow(() -> file.allocate(upTo));
         if (forcesBlocks) {
-            file.forceBlocks();
+            forceBlocks(file);
         }
         if (upTo == target) {
             return 0;
@@ -248,6 +248,20 @@ public final class FilePreallocator implements AutoCloseable {
         // The fastest, since one stall of the disk should not keep the thread aside for good.
         fastestStepNanos = Math.min(fastestStepNanos, clock.nanoTime() - startNanos);
         return pause();
+    }
+
+    /**
+     * This may write records, too. Linux reports a lost write once for each descriptor, so it takes
+     * its own: the flush thread has to see the error before it acknowledges them.
+     */
+    private void forceBlocks(MappedFile file) throws IOException {
+        try (StoreFile own = files.open(file.path())) {
+            try {
+                own.force();
+            } catch (IOException e) {
+                throw new ForceFailed("log file '" + file.path() + "' could not be flushed", e);
+            }
+        }
     }
 
     private long pause() {

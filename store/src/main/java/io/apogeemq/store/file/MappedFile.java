@@ -153,11 +153,6 @@ public final class MappedFile {
         file.write(bytes, position);
     }
 
-    /** Flushes the allocated blocks. */
-    public void forceBlocks() throws IOException {
-        file.force();
-    }
-
     /** Durably zeroes everything from a position on. Nobody else may use the file. */
     public void cut(int position) throws IOException {
         file.setLength(position);
