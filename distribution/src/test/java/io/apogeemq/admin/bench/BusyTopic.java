@@ -28,7 +28,11 @@ final class BusyTopic {
     private static final int REMEMBERED = 1 << 20; // far more than can be in flight
 
     /** @param late stored, but not answered with SEND_OK within the deadline */
-    record Counts(long nanoTime, long sent, long inTime, long late, long refused) {}
+    record Counts(long nanoTime, long sent, long inTime, long late, long refused) {
+        long unanswered() {
+            return sent - inTime - late - refused;
+        }
+    }
 
     private final LongAdder sent = new LongAdder();
     private final LongAdder inTime = new LongAdder();

@@ -6,20 +6,31 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The load of {@code bin/compare-peaks}, for a broker on this machine. Prints lines of a name and a
  * figure.
  *
  * <pre>
- * PORT SECONDS peaks MOST   finds the peak; offers half, then ten times the peak or MOST, if less
- * PORT SECONDS offer RATE   offers so many messages a second
- * PORT SECONDS read         reads the busy topic as fast as the broker allows
+ * PORT SECONDS peaks MOST ROUNDS   in each round: finds the peak; offers half, then ten times the peak
+ *                                  or MOST, if less
+ * PORT SECONDS offer RATE          offers so many messages a second
+ * PORT SECONDS read                reads the busy topic as fast as the broker allows
  * </pre>
+ *
+ * Phases alternate, so that a slow spell of the machine meets all of them. A figure is of all rounds.
  */
 public final class PeakLoad {
+    /** For the compilers, and to fill what the broker buffers. */
+    private static final Duration WARM_UP = Duration.ofSeconds(5);
+
+    private static final Duration SETTLING = Duration.ofSeconds(1);
+
     /** Longer than a send may wait, so that the broker's queues are in a steady state. */
-    private static final Duration SETTLING = Duration.ofSeconds(4);
+    private static final Duration OVERLOAD_SETTLING = Duration.ofMillis(2_500);
+
+    private static final Duration MAX_DRAINING = Duration.ofSeconds(6);
 
     private final InetSocketAddress broker;
     private final Duration time;
@@ -36,7 +47,7 @@ public final class PeakLoad {
                 new PeakLoad(
                         Integer.parseInt(args[0]), Duration.ofSeconds(Long.parseLong(args[1])));
         switch (args[2]) {
-            case "peaks" -> load.peaks(Double.parseDouble(args[3]));
+            case "peaks" -> load.peaks(Double.parseDouble(args[3]), Integer.parseInt(args[4]));
             case "offer" -> load.offer(Double.parseDouble(args[3]));
             case "read" -> load.read();
             default -> throw new IllegalArgumentException("unknown load '" + args[2] + "'");
@@ -46,42 +57,49 @@ public final class PeakLoad {
         }
     }
 
-    private void peaks(double mostSustainable) throws IOException, InterruptedException {
+    private void peaks(double mostSustainable, int rounds)
+            throws IOException, InterruptedException {
         QuietTopic quiet = new QuietTopic(broker, threads);
         BusyTopic busy = new BusyTopic(broker, threads);
-        busy.offer(BusyTopic.CLOSED_LOOP);
-        pause(time); // for the compilers, and to fill what the broker buffers
-        double sustainable = Math.min(measure("peak", busy, quiet), mostSustainable);
-        busy.offer(sustainable / 2);
-        measure("usual", busy, quiet);
-        busy.offer(sustainable * 10);
-        measure("overload", busy, quiet);
+        PeakPhase warmUp = new PeakPhase("warmUp", busy, quiet);
+        PeakPhase peak = new PeakPhase("peak", busy, quiet);
+        PeakPhase usual = new PeakPhase("usual", busy, quiet);
+        PeakPhase overload = new PeakPhase("overload", busy, quiet);
+
+        offer(busy, BusyTopic.CLOSED_LOOP, SETTLING);
+        warmUp.measure(WARM_UP);
+        offer(busy, 10 * Math.min(warmUp.goodput(), mostSustainable), WARM_UP);
+        for (int round = 0; round < rounds; round++) {
+            offer(busy, BusyTopic.CLOSED_LOOP, SETTLING);
+            peak.measure(time);
+            double sustainable = Math.min(peak.goodput(), mostSustainable);
+            offer(busy, sustainable / 2, SETTLING);
+            usual.measure(time);
+            offer(busy, sustainable * 10, OVERLOAD_SETTLING);
+            overload.measure(time);
+        }
+        Stream.of(peak, usual, overload).forEach(phase -> phase.report(PeakLoad::print));
     }
 
     private void offer(double perSecond) throws IOException, InterruptedException {
-        QuietTopic quiet = new QuietTopic(broker, threads);
         BusyTopic busy = new BusyTopic(broker, threads);
-        busy.offer(perSecond);
-        measure("quota", busy, quiet);
+        PeakPhase quota = new PeakPhase("quota", busy, new QuietTopic(broker, threads));
+        offer(busy, perSecond, OVERLOAD_SETTLING);
+        quota.measure(time);
+        quota.report(PeakLoad::print);
     }
 
-    /** Returns the goodput. */
-    private double measure(String phase, BusyTopic busy, QuietTopic quiet)
+    /** Changes the load once the earlier one is answered, and lets it settle. */
+    private static void offer(BusyTopic busy, double perSecond, Duration settling)
             throws InterruptedException {
-        pause(SETTLING);
-        BusyTopic.Counts before = busy.counts();
-        int firstQuiet = quiet.sent();
-        pause(time);
-        BusyTopic.Counts after = busy.counts();
-        int endQuiet = quiet.sent();
-        double seconds = (after.nanoTime() - before.nanoTime()) / 1e9;
-        double goodput = (after.inTime() - before.inTime()) / seconds;
-        print(phase + ".goodput", goodput);
-        print(phase + ".offered", (after.sent() - before.sent()) / seconds);
-        print(phase + ".refused", (after.refused() - before.refused()) / seconds);
-        print(phase + ".late", (after.late() - before.late()) / seconds);
-        print(phase + ".quietP99", quiet.p99Millis(firstQuiet, endQuiet));
-        return goodput;
+        busy.offer(0);
+        long start = System.nanoTime();
+        while (busy.counts().unanswered() > 0
+                && System.nanoTime() - start < MAX_DRAINING.toNanos()) {
+            pause(Duration.ofMillis(10));
+        }
+        busy.offer(perSecond);
+        pause(settling);
     }
 
     private void read() throws InterruptedException {

@@ -14,14 +14,14 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * The bystander of {@link PeakLoad}: 200 small messages a second, and the time from when each is due
+ * The bystander of {@link PeakLoad}: 400 small messages a second, and the time from when each is due
  * until a long poll has it.
  *
  * <p>Threads: one sends, one discards the answers, one pulls.
  */
 final class QuietTopic {
     private static final String NAME = "Quiet";
-    private static final long INTERVAL_NANOS = 5_000_000;
+    private static final long INTERVAL_NANOS = 2_500_000;
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final AtomicLongArray tookNanos = new AtomicLongArray(1 << 20); // 0: not received
@@ -72,17 +72,16 @@ final class QuietTopic {
     }
 
     /** Of these messages. One that is refused, or has not come 3 s later, counts as endlessly late. */
-    double p99Millis(int first, int end) {
+    double[] sortedMillis(int[] numbers) {
+        int end = numbers[numbers.length - 1];
         while (lastReceived.get() < end && System.nanoTime() - dueNanos(end) < PATIENCE_NANOS) {
             LockSupport.parkNanos(INTERVAL_NANOS);
         }
-        double[] sorted =
-                IntStream.range(first, end)
-                        .mapToLong(tookNanos::get)
-                        .mapToDouble(took -> took == 0 ? Double.POSITIVE_INFINITY : took / 1e6)
-                        .sorted()
-                        .toArray();
-        return sorted[sorted.length * 99 / 100];
+        return IntStream.of(numbers)
+                .mapToLong(tookNanos::get)
+                .mapToDouble(took -> took == 0 ? Double.POSITIVE_INFINITY : took / 1e6)
+                .sorted()
+                .toArray();
     }
 
     private void write(RawConnection producer) throws IOException {
