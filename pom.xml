@@ -430,7 +430,6 @@
                             <reflowLongStrings>false</reflowLongStrings>
                             <formatJavadoc>false</formatJavadoc>
                         </googleJavaFormat>
-                        <removeUnusedImports/>
                         <trimTrailingWhitespace/>
                         <endWithNewline/>
                     </java>
