@@ -4,13 +4,27 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The simulation notices bugs that are planted in the broker. */
 class MistakesTest {
     private static final int MOST_SEEDS = 2000;
+
+    /**
+     * Seeds that are tried first, for mistakes that few seeds show. When a change of the broker
+     * outdates one, the test only takes longer, and prints the seed that it has found instead.
+     */
+    private static final Map<Mistake, Long> HINTS =
+            Map.of(
+                    Mistake.APPENDS_AFTER_A_POWER_CUT_WITHOUT_FETCHING, 215L,
+                    Mistake.KEEPS_RECORDS_BEHIND_A_HOLE, 284L,
+                    Mistake.TRUNCATES_WHAT_WAS_CONFIRMED, 122L,
+                    Mistake.BEGINS_AN_EPOCH_BEFORE_THE_FLUSH, 34L);
 
     @Test
     void everyMistakeBreaksAPromise(@TempDir Path directory) throws Exception {
@@ -23,7 +37,8 @@ class MistakesTest {
     }
 
     private static long firstSeedThatNotices(FaultyBuild build, Mistake mistake) throws Exception {
-        for (long seed = 1; seed <= MOST_SEEDS; seed++) {
+        LongStream hint = Stream.ofNullable(HINTS.get(mistake)).mapToLong(it -> it);
+        for (long seed : LongStream.concat(hint, LongStream.rangeClosed(1, MOST_SEEDS)).toArray()) {
             Optional<Throwable> noticed =
                     mistake.isTriedWith(seed) ? build.play(mistake, seed) : Optional.empty();
             if (noticed.isPresent()) {
