@@ -13,17 +13,27 @@ final class WriteBuffer {
     /** Fits into the CPU cache, and holds what one network read brings. */
     private static final int DEFAULT_BYTES = 128 * 1024;
 
-    /** Large batches come in series, and new direct memory for each is expensive. */
+    /** A larger buffer is given up when it has not been needed for {@link #IDLE_WRITES} writes. */
     private static final int MAX_RETAINED_BYTES = 1 << 20;
+
+    /**
+     * Large records come in series. New direct memory is zeroed under the append lock, and the old
+     * is freed only by the collector, which the JVM runs in full when direct memory is short.
+     */
+    static final int IDLE_WRITES = 10_000;
 
     private ByteBuffer bytes = ByteBuffer.allocateDirect(DEFAULT_BYTES);
     private long start;
     private int length;
+    private int smallWrites; // since the last large one, while the buffer is large
 
     /** Clears the buffer; the next record goes to this physical offset. */
     void restart(long physicalOffset) {
         if (bytes.capacity() > MAX_RETAINED_BYTES) {
-            bytes = ByteBuffer.allocateDirect(DEFAULT_BYTES);
+            smallWrites = length > MAX_RETAINED_BYTES ? 0 : smallWrites + 1;
+            if (smallWrites >= IDLE_WRITES) {
+                bytes = ByteBuffer.allocateDirect(DEFAULT_BYTES);
+            }
         }
         bytes.clear();
         start = physicalOffset;
