@@ -101,20 +101,33 @@ await() { # command: repeats it until it succeeds, for a minute at most
 
 cpu_ticks() { awk '{print $14 + $15}' "/proc/$1/stat"; } # process; hundredths of a second
 
+result_of() { sed -n "s/.*\"$2\":\([0-9.E-]*\).*/\1/p" "$work/result.$1"; } # row, name: of its last load
+
+# Whether a load has run to its end, and the broker has answered "busy" to at most a hundredth of it. Apache's does
+# that at saturation, above all in the warm-up. More would distort the figures: a refusal is cheaper than a send.
+was_only_busy() { # row
+    [ -e "$work/result.$1" ] && grep -q 'the first failure: {"code":2,' "$work/bench.$1" || return 1
+    refused=$(result_of "$1" failures)
+    ! grep -q '"load":"BATCH"' "$work/result.$1" || refused=$((refused * $(result_of "$1" batch)))
+    [ $((100 * refused)) -le "$(result_of "$1" messages)" ]
+}
+
 # Runs mqadmin bench, and appends each figure of its result to the file ROW.FIGURE. A load that fails adds no
-# figures, since a refusal is cheaper than a send, and is listed in the file "failed".
+# figures, and is listed in the file "failed".
 load() { # row, bench options...
     row=$1
     shift
-    if ! "$install/bin/mqadmin" bench -n 127.0.0.1:$ns_port --json "$work/result.$row" "$@" >"$work/bench.$row" 2>&1; then
+    rm -f "$work/result.$row"
+    if ! "$install/bin/mqadmin" bench -n 127.0.0.1:$ns_port --json "$work/result.$row" "$@" >"$work/bench.$row" 2>&1 \
+        && ! was_only_busy "$row"; then
         echo "  $row FAILED: $(tail -n 1 "$work/bench.$row")" | tee -a "$work/failed" >&2
         return 0
     fi
-    for name in messagesPerSecond messagesPerForce brokerCpuSecondsPerMillion brokerCompilerPercent p50Micros p99Micros; do
-        value=$(sed -n "s/.*\"$name\":\([0-9.E-]*\).*/\1/p" "$work/result.$row")
+    for name in messagesPerSecond messagesPerForce brokerCpuSecondsPerMillion p50Micros p99Micros; do
+        value=$(result_of "$row" $name)
         [ -z "$value" ] || echo "$value" >>"$work/$row.$name"
     done
-    echo "  $row: $(sed -n 's/^.*via.*= //p;s/^broker: //p;s/^log: //p;s/^latency in //p' "$work/bench.$row" | tr '\n' ' ')" >&2
+    echo "  $row: $(sed -n 's/, the first: .*//;s/^.*via.*= //p;s/^broker: //p;s/^log: //p;s/^latency in //p' "$work/bench.$row" | tr '\n' ' ')" >&2
 }
 
 median() { # file, optional format
