@@ -1,4 +1,4 @@
-# Sourced by mq-env.sh. Fits the default heap and collector to the operator's options: the JVM refuses
+# Sourced by mq-env.sh. Fits the default heap, collector and compilers to the operator's options: the JVM refuses
 # to start with two collectors, or with an initial heap above the maximum.
 # shellcheck shell=sh
 
@@ -41,6 +41,18 @@ heap_option() {
         [ "$needed" -le "$(kibibytes "$maximum")" ] || maximum=${needed}k
     done
     echo "-Xmx$maximum"
+}
+
+# unless_given -XX:NAME=VALUE ...: prints those of these options that the operator has not set. The command line
+# would override JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS.
+unless_given() {
+    given=$(given_options)
+    for option; do
+        case $given in
+            *"${option%%=*}="*) ;;
+            *) echo "$option" ;;
+        esac
+    done
 }
 
 # Prints options that leave one collector on: the operator's last choice, else the serial one.

@@ -65,6 +65,23 @@ class ScriptEnvironmentIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"-XX:ActiveProcessorCount=64, 2", "-XX:CICompilerCount=5, 5"})
+    void onlyTheOperatorAddsCompilerThreads(String option, int threads) {
+        Map<String, String> environment =
+                Map.of(
+                        "JAVA_TOOL_OPTIONS",
+                        option,
+                        "JAVA_OPT_EXT",
+                        "-XX:+PrintCommandLineFlags --dry-run");
+
+        try (OsProcess java = start(environment, "mqbroker")) {
+            assertEquals(0, java.awaitExit(Deadline.LONG), java::toString);
+            String flags = String.join(" ", java.out());
+            assertTrue(flags.contains("-XX:CICompilerCount=" + threads + " "), flags);
+        }
+    }
+
     @Test
     void clusterExplainsAReadOnlyInstallInOneLine() {
         try (OsProcess refused = start(Map.of(), "cluster start 2m-noslave")) {
