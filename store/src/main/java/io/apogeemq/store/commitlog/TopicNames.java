@@ -42,7 +42,8 @@ public final class TopicNames {
             makeRoom();
             slot = slotOf(utf8, length);
         }
-        String name = new String(utf8, 0, length, StandardCharsets.UTF_8);
+        // Interned like the keys of the maps that the dispatch looks it up in.
+        String name = new String(utf8, 0, length, StandardCharsets.UTF_8).intern();
         bytes[slot] = Arrays.copyOf(utf8, length);
         names[slot] = name;
         count++;
