@@ -56,6 +56,9 @@ final class NamesrvLink {
 
     private static final Duration HEARTBEAT = Duration.ofSeconds(2);
 
+    /** Name servers before this protocol version, 5.0.0, never answer the request for a single topic. */
+    private static final int FIRST_VERSION_WITH_SINGLE_TOPICS = 413;
+
     private final String address;
     private final BrokerIdentity identity;
     private final RegistrationConfig config;
@@ -72,6 +75,8 @@ final class NamesrvLink {
             Optional.empty(); // of the last full registration
     private boolean hasFailed; // since the last success
     private volatile String trouble = ""; // any thread reads
+    private volatile int peerVersion; // of the last response; 0: unknown
+    private long partialCounter; // counts down, the table's version counts up
     private Duration nextRetry;
     private Future<?> timer;
     private Future<?> heartbeats;
@@ -251,7 +256,11 @@ final class NamesrvLink {
         if (needsFull || changedTopics.size() > 1 + body.topicCount() / TOPICS_PER_REQUEST) {
             registerAll();
         } else if (!changedTopics.isEmpty()) {
-            registerTopic(changedTopics.pollFirst());
+            if (peerVersion > 0 && peerVersion < FIRST_VERSION_WITH_SINGLE_TOPICS) {
+                registerChanged();
+            } else {
+                registerTopic(changedTopics.pollFirst());
+            }
         }
     }
 
@@ -261,28 +270,43 @@ final class NamesrvLink {
         byte[] bytes = body.full();
         needsFull = false;
         changedTopics.clear();
-        RemotingCommand request =
-                RemotingCommand.request(
-                        RequestCode.REGISTER_BROKER,
-                        new RegisterBrokerRequestHeader(
-                                identity.brokerName(),
-                                identity.address(),
-                                identity.clusterName(),
-                                identity.haAddress(),
-                                identity.brokerId(),
-                                SILENCE_LIMIT.toMillis(),
-                                false,
-                                RegisterBrokerBody.isCompressed(bytes),
-                                RegisterBrokerBody.crc32(bytes),
-                                "",
-                                true,
-                                body.startMillis()),
-                        bytes);
-        call(request, problem -> answered(problem, version));
+        call(registration(bytes, true), problem -> answered(problem, version));
     }
 
     /**
-     * Adds a single topic. A partial registration would delete all others if the name server has
+     * Tells a name server of 4.x only the changed topics. It ignores a registration with the version
+     * that it has, so each gets one that no other has, partial or full.
+     */
+    private void registerChanged() {
+        inFlight = true;
+        DataVersion now = body.version();
+        var own = new DataVersion(now.stateVersion(), now.timestamp(), --partialCounter);
+        byte[] bytes = body.some(changedTopics, own);
+        changedTopics.clear();
+        call(registration(bytes, false), this::changeAnswered);
+    }
+
+    private RemotingCommand registration(byte[] bytes, boolean hasAllTopics) {
+        return RemotingCommand.request(
+                RequestCode.REGISTER_BROKER,
+                new RegisterBrokerRequestHeader(
+                        identity.brokerName(),
+                        identity.address(),
+                        identity.clusterName(),
+                        identity.haAddress(),
+                        identity.brokerId(),
+                        SILENCE_LIMIT.toMillis(),
+                        false,
+                        RegisterBrokerBody.isCompressed(bytes),
+                        RegisterBrokerBody.crc32(bytes),
+                        "",
+                        hasAllTopics,
+                        body.startMillis()),
+                bytes);
+    }
+
+    /**
+     * Adds a single topic. A partial registration would delete all others if a name server of 5.x has
      * deleteTopicWithBrokerRegistration=true.
      */
     private void registerTopic(String topic) {
@@ -292,14 +316,14 @@ final class NamesrvLink {
                         RequestCode.REGISTER_TOPIC_IN_NAMESRV,
                         new RegisterTopicRequestHeader(topic),
                         body.topic(topic));
-        call(
-                request,
-                problem -> {
-                    inFlight = false;
-                    needsFull |= !problem.isEmpty(); // name servers of 4.x don't know the request
-                    register();
-                    releaseWaiting();
-                });
+        call(request, this::changeAnswered);
+    }
+
+    private void changeAnswered(String problem) {
+        inFlight = false;
+        needsFull |= !problem.isEmpty();
+        register();
+        releaseWaiting();
     }
 
     /** Sends a request and passes the error, empty if there is none, to the scheduler thread. */
@@ -309,6 +333,7 @@ final class NamesrvLink {
                         (response, failure) -> {
                             String problem = problem(response, failure);
                             if (response != null) {
+                                peerVersion = response.version();
                                 response.release();
                             }
                             onScheduler(() -> answered.accept(problem));

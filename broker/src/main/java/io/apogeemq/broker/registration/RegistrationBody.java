@@ -12,10 +12,11 @@ import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 
 /**
- * The topics to register: all of them or one, without permissions that the broker itself lacks.
+ * The topics to register: all of them or some, without permissions that the broker itself lacks.
  *
  * <p>Threads: safe for any thread.
  */
@@ -63,6 +64,13 @@ class RegistrationBody {
                 RegisterBrokerBody.of(TopicConfigTable.of(table.dataVersion(), permitted));
         byte[] json = body.toJson();
         return json.length <= MAX_JSON_BYTES ? json : body.toCompressed(RemotingCommand.VERSION);
+    }
+
+    /** These topics, as far as they exist. */
+    byte[] some(Collection<String> names, DataVersion version) {
+        List<TopicConfig> found = new ArrayList<>();
+        names.forEach(name -> topics.find(name).map(this::permitted).ifPresent(found::add));
+        return RegisterBrokerBody.of(TopicConfigTable.of(version, found)).toJson();
     }
 
     /** One topic, without queues if it was deleted. */
