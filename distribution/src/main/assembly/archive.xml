@@ -16,11 +16,7 @@
             <excludes>
                 <exclude>run-tests</exclude>
                 <exclude>check-*</exclude>
-                <exclude>compare-with-apache</exclude>
-                <exclude>compare-with-kafka</exclude>
-                <exclude>compare-peaks</exclude>
-                <exclude>compare-secured</exclude>
-                <exclude>compare-pop-and-grpc</exclude>
+                <exclude>compare-*</exclude>
                 <exclude>measure.sh</exclude>
                 <exclude>measure-*</exclude>
             </excludes>

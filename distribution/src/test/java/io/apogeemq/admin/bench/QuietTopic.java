@@ -14,21 +14,26 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * The bystander of {@link PeakLoad}: 400 small messages a second, and the time from when each is due
+ * The bystander of another load: small messages at a fixed rate, and the time from when each is due
  * until a long poll has it.
  *
  * <p>Threads: one sends, one discards the answers, one pulls.
  */
 final class QuietTopic {
     private static final String NAME = "Quiet";
-    private static final long INTERVAL_NANOS = 2_500_000;
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final AtomicLongArray tookNanos = new AtomicLongArray(1 << 20); // 0: not received
     private final AtomicInteger lastReceived = new AtomicInteger();
+    private final long intervalNanos;
     private final long startNanos;
 
     QuietTopic(InetSocketAddress broker, LoadThreads threads) throws IOException {
+        this(broker, threads, 400);
+    }
+
+    QuietTopic(InetSocketAddress broker, LoadThreads threads, int perSecond) throws IOException {
+        intervalNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
         RawConnection producer = new RawConnection(broker);
         send(producer, 0);
         while (!producer.nextFrame()) {
@@ -68,14 +73,14 @@ final class QuietTopic {
 
     /** The number of messages that are due so far. */
     int sent() {
-        return (int) ((System.nanoTime() - startNanos) / INTERVAL_NANOS);
+        return (int) ((System.nanoTime() - startNanos) / intervalNanos);
     }
 
     /** Of these messages. One that is refused, or has not come 3 s later, counts as endlessly late. */
     double[] sortedMillis(int[] numbers) {
         int end = numbers[numbers.length - 1];
         while (lastReceived.get() < end && System.nanoTime() - dueNanos(end) < PATIENCE_NANOS) {
-            LockSupport.parkNanos(INTERVAL_NANOS);
+            LockSupport.parkNanos(intervalNanos);
         }
         return IntStream.of(numbers)
                 .mapToLong(tookNanos::get)
@@ -114,6 +119,6 @@ final class QuietTopic {
     }
 
     private long dueNanos(int number) {
-        return startNanos + number * INTERVAL_NANOS;
+        return startNanos + number * intervalNanos;
     }
 }
