@@ -75,7 +75,7 @@ public interface MessageReads {
     /** Whether a read at this offset probably blocks on the disk. */
     boolean isCold(long physicalOffset);
 
-    /** Whether a read probably blocks on the disk; does no I/O. */
+    /** Whether a read probably blocks on the disk; does not touch the log. */
     boolean mayBeCold(ReadRequest request);
 
     /** Whether queues may have messages that the next master lacks: until a limit covers them. */

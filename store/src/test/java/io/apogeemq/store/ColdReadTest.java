@@ -54,6 +54,20 @@ class ColdReadTest {
     }
 
     @Test
+    void oldMessagesAreColdAlsoNearTheEndOfTheirQueue() {
+        try (MessageStore store = open(config(root).toBuilder().hotBytes(10_000).build())) {
+            append(store, "slow", 0, "old");
+            append(store, "busy", 0, "x".repeat(10_000));
+            append(store, "slow", 0, "new");
+            awaitDispatched(store);
+
+            assertTrue(store.mayBeCold(from("slow", 0)));
+            assertFalse(store.mayBeCold(from("slow", 1)));
+            assertFalse(store.mayBeCold(from("slow", 2)), "nothing there to read");
+        }
+    }
+
+    @Test
     void aReadThatFindsNothingItWantsCountsToo() {
         long hot = (long) MESSAGES * BYTES * 3 / 2;
         try (MessageStore store = open(config(root).toBuilder().hotBytes(hot).build())) {

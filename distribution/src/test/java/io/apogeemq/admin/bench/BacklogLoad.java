@@ -56,7 +56,11 @@ public final class BacklogLoad {
         List<RawFrames.Template> sends =
                 IntStream.range(0, TOPICS * QUEUES)
                         .mapToObj(
-                                n -> RawFrames.send(topic(n / QUEUES), n % QUEUES, new byte[BODY_BYTES]))
+                                n ->
+                                        RawFrames.send(
+                                                topic(n / QUEUES),
+                                                n % QUEUES,
+                                                new byte[BODY_BYTES]))
                         .toList();
         SplittableRandom random = new SplittableRandom(1); // the same log for every broker
         try (RawConnection connection = new RawConnection(broker)) {
@@ -146,7 +150,8 @@ public final class BacklogLoad {
                     long next = connection.field("nextBeginOffset");
                     if (next < connection.field("maxOffset")) {
                         int opaque = connection.opaque();
-                        pulls.get(opaque - RawFrames.FIRST_OPAQUE).put(connection.out(), opaque, next);
+                        pulls.get(opaque - RawFrames.FIRST_OPAQUE)
+                                .put(connection.out(), opaque, next);
                     } else {
                         open--;
                     }

@@ -113,8 +113,7 @@ public final class RecordProbe {
      * the file.
      */
     public boolean canRead(MappedFile of, int position, int length) {
-        boolean isNear =
-                file == of && position >= readableFrom && position <= readableTo + AHEAD_BYTES;
+        boolean isNear = file == of && position >= readableFrom && position <= readableTo;
         if (isNear && position + length <= readableTo) {
             return true;
         }

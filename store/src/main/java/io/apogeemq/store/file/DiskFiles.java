@@ -191,6 +191,11 @@ final class DiskFiles implements StoreFiles {
         }
 
         @Override
+        public boolean isCached(int position) {
+            return mapped.slice(position, 1).isLoaded();
+        }
+
+        @Override
         public void force(int from, int length) throws IOException {
             try {
                 mapped.force(from, length);

@@ -9,6 +9,11 @@ public interface FileMap {
     /** The mapped bytes: direct, big-endian, page aligned; use absolute access only. */
     ByteBuffer buffer();
 
+    /** Whether the page of a position is in memory. Only a hint; true if that is not known. */
+    default boolean isCached(int position) {
+        return true;
+    }
+
     /** Flushes a range of the map. */
     void force(int from, int length) throws IOException;
 

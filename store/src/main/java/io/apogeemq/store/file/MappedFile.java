@@ -199,6 +199,11 @@ public final class MappedFile {
         }
     }
 
+    /** Whether the page of a position is in memory: a hint that costs a system call. */
+    public boolean isCached(int position) {
+        return map.isCached(position);
+    }
+
     private boolean isZero(int from, int to) {
         int at = from;
         while (at + Long.BYTES <= to && buffer.getLong(at) == 0) {

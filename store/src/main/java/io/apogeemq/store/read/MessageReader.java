@@ -24,7 +24,7 @@ import java.util.function.LongSupplier;
  * and damaged records are skipped. Of records that are {@link RecordTrust trusted}, no checksums are
  * verified, and only the first and the last that a read takes from a batch are looked at.
  *
- * <p>Threads: any, no locks.
+ * <p>Threads: any. Only reads of old records take a lock, in {@link ReadAhead}.
  */
 public final class MessageReader {
 
@@ -40,7 +40,7 @@ public final class MessageReader {
     /** One gathering write takes 1,024 parts. A response with more would be copied. */
     private static final int MAX_SLICES = 1000;
 
-    /** Distance from the end of a queue within which entries always count as hot. */
+    /** Distance from the end of a queue within which its entries are taken to be in memory. */
     private static final long NEAR_ENTRIES = 4096;
 
     /** No store time: earlier than any. */
@@ -58,6 +58,7 @@ public final class MessageReader {
     private final Clock clock;
     private final ReadEnds readEnds = new ReadEnds();
     private final RecordTrust trust;
+    private final ReadAhead readAhead;
     private final EntryTags tags;
     private final LongAdder badEntries = new LongAdder();
 
@@ -81,6 +82,7 @@ public final class MessageReader {
         this.coldRead = coldRead;
         this.clock = clock;
         this.trust = new RecordTrust(commitLog, coldRead, openedAt, checksumsFrom);
+        this.readAhead = new ReadAhead(commitLog, coldRead, openedAt);
         this.tags = new EntryTags(commitLog, trust);
     }
 
@@ -101,7 +103,7 @@ public final class MessageReader {
             return new ReadResult.OutOfRange(min, max);
         }
         SliceCollector slices =
-                new SliceCollector(commitLog, trust, request.filter().propertyFilter());
+                new SliceCollector(commitLog, trust, readAhead, request.filter().propertyFilter());
         boolean done = false;
         try {
             long next = collect(queue, request, max, slices);
@@ -214,32 +216,54 @@ public final class MessageReader {
         }
     }
 
-    /** Whether the log has a cold part. */
+    /** Whether a part of the log may have left the page cache. */
     private boolean hasCold() {
-        return isCold(commitLog.minOffset());
+        return mayBeEvicted(commitLog.minOffset());
     }
 
-    /** Whether a read at this offset probably blocks on the disk. */
+    private boolean mayBeEvicted(long physicalOffset) {
+        return coldRead.mayBeEvicted(physicalOffset, commitLog.writtenOffset());
+    }
+
+    /** Whether an offset is further from the end of the log than the page cache is likely to hold. */
     public boolean isCold(long physicalOffset) {
         return coldRead.isCold(physicalOffset, commitLog.writtenOffset());
     }
 
     /**
-     * Whether a read may block on the disk: it begins far behind the end of the queue, and no
-     * recent read ended there in the hot part of the log. Does no I/O.
+     * Whether a read may block on the disk: its first record may have left the page cache. Near
+     * the end of the queue, the entry tells where that record is. Further back, looking it up might
+     * block too, so only a recent read that ended there tells.
      */
     public boolean mayBeCold(ReadRequest request) {
         if (!hasCold()) {
             return false;
         }
-        Optional<ConsumeQueue> queue = queues.find(request.topic(), request.queueId());
-        // A filter of properties reads hundreds of records, which may be far apart in the log.
-        long near = request.filter().readsProperties() ? 0 : NEAR_ENTRIES;
-        if (queue.isEmpty() || queue.get().maxOffset() - request.queueOffset() <= near) {
+        ConsumeQueue queue = queues.find(request.topic(), request.queueId()).orElse(null);
+        long from = request.queueOffset();
+        long behind = queue == null ? 0 : queue.maxOffset() - from;
+        if (behind <= 0) {
             return false;
         }
-        long start = readEnds.near(queue.get(), request.queueOffset());
-        return start == ReadEnds.UNKNOWN || isCold(start);
+        // A filter of properties reads hundreds of records, which may be far apart in the log.
+        if (behind <= NEAR_ENTRIES && !request.filter().readsProperties()) {
+            return from >= queue.firstReadable()
+                    && beginsEvicted(queue, from, (int) Math.min(behind, request.maxMessages()));
+        }
+        long start = readEnds.near(queue, from);
+        return start == ReadEnds.UNKNOWN || mayBeEvicted(start);
+    }
+
+    /** The entries stay in the window, for the read that follows. */
+    private boolean beginsEvicted(ConsumeQueue queue, long queueOffset, int wanted) {
+        EntryWindow window = windows.get().of(queue);
+        try {
+            int index = window.seek(queue, queueOffset, wanted);
+            EntryBuffer entries = window.entries();
+            return index == entries.count() || mayBeEvicted(entries.physicalOffset(index));
+        } catch (IOException e) {
+            return true; // the read reports it
+        }
     }
 
     /** The record at an offset, with its checksum verified; empty if there is none. */

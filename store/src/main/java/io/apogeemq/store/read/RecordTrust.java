@@ -1,6 +1,5 @@
 package io.apogeemq.store.read;
 
-import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.store.commitlog.CommitLog;
 import io.apogeemq.store.commitlog.RecordProbe;
 import io.apogeemq.store.commitlog.RecordScanner;
@@ -27,6 +26,7 @@ final class RecordTrust {
     private static final Logger log = LoggerFactory.getLogger(RecordTrust.class);
     private static final int LOGGED_RANGE_BITS = 20;
     private static final int MAX_LOGGED_RANGES = 1000;
+    private static final int MAX_HEAD_BYTES = 64 * 1024;
 
     private final CommitLog commitLog;
     private final ColdRead coldRead;
@@ -50,10 +50,10 @@ final class RecordTrust {
         this.checksumsFrom = checksumsFrom;
     }
 
-    /** Whether the checksum can be skipped. Hot: two comparisons. */
+    /** Whether the checksum can be skipped. Hot: three comparisons. */
     boolean isTrusted(long physicalOffset) {
         return physicalOffset >= openedAt
-                && !coldRead.isCold(physicalOffset, commitLog.writtenOffset());
+                && !coldRead.mayBeEvicted(physicalOffset, commitLog.writtenOffset());
     }
 
     /** Whether the record must contain its queue offset, as ours do. Hot: one comparison. */
@@ -73,10 +73,14 @@ final class RecordTrust {
         return probes.get().scanner();
     }
 
-    /** Whether the header of a record can be read; the file is leased. */
-    boolean canReadHead(RecordProbe probe, MappedFile file, long physicalOffset) {
+    /**
+     * Whether the beginning of a record can be read, which is all of a usual one; the file is leased.
+     *
+     * @param length as its entry has it, which may be damaged
+     */
+    boolean canReadHead(RecordProbe probe, MappedFile file, long physicalOffset, int length) {
         int position = (int) (physicalOffset - file.firstOffset());
-        return probe.canRead(file, position, RecordLayout.MIN_RECORD_BYTES);
+        return probe.canRead(file, position, Math.min(length, MAX_HEAD_BYTES));
     }
 
     /** Verifies the checksum of a record and that it belongs to the queue; the file is leased. */

@@ -25,6 +25,7 @@ final class SliceCollector {
 
     private final CommitLog commitLog;
     private final RecordTrust trust;
+    private final ReadAhead readAhead;
     private final PropertyFilter filter;
     private final List<MappedSlice> slices = new ArrayList<>(2);
     private boolean runIsOpen; // then its file is leased
@@ -35,10 +36,15 @@ final class SliceCollector {
     private int bytes;
     private boolean endsInBatch;
     private RecordProbe probe; // null until a record is not trusted
+    private long firstProbed; // physical offset
+    private int probed;
+    private long loadedEnd; // physical offset
 
-    SliceCollector(CommitLog commitLog, RecordTrust trust, PropertyFilter filter) {
+    SliceCollector(
+            CommitLog commitLog, RecordTrust trust, ReadAhead readAhead, PropertyFilter filter) {
         this.commitLog = commitLog;
         this.trust = trust;
+        this.readAhead = readAhead;
         this.filter = filter;
     }
 
@@ -183,11 +189,8 @@ final class SliceCollector {
         ByteBuffer map = file.buffer();
         int position = (int) (physicalOffset - file.firstOffset());
         boolean isTrusted = trust.isTrusted(physicalOffset);
-        if (!isTrusted) {
-            probe = probe == null ? trust.probe() : probe;
-            if (!trust.canReadHead(probe, file, physicalOffset)) {
-                return false;
-            }
+        if (!isTrusted && !fetch(physicalOffset, length)) {
+            return false;
         }
         endsInBatch = SysFlag.isInnerBatch(map.getInt(position + RecordLayout.SYS_FLAG));
         long sizeAndMagic = map.getLong(position + RecordLayout.TOTAL_SIZE);
@@ -199,6 +202,20 @@ final class SliceCollector {
                         || endsInBatch
                         || !trust.isNumberedByUs(physicalOffset))
                 && (isTrusted || trust.isIntact(probe, file, physicalOffset, queue));
+    }
+
+    /** Brings a record that may be on the disk into memory; false if it can't be read. */
+    private boolean fetch(long physicalOffset, int length) {
+        if (probe == null) {
+            probe = trust.probe();
+            firstProbed = physicalOffset;
+        }
+        probed++;
+        if (physicalOffset >= loadedEnd
+                && ReadAhead.isDense(probed, physicalOffset - firstProbed)) {
+            loadedEnd = readAhead.load(file, physicalOffset);
+        }
+        return trust.canReadHead(probe, file, physicalOffset, length);
     }
 
     /** Hot with a filter: copies the topic and the properties, and allocates nothing. */

@@ -1,0 +1,115 @@
+package io.apogeemq.store.read;
+
+import io.apogeemq.store.commitlog.CommitLog;
+import io.apogeemq.store.file.MappedFile;
+import java.nio.ByteBuffer;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+
+/**
+ * Loads the log into the page cache block by block, for reads whose records lie close together.
+ *
+ * <p>The records of a queue have gaps between them, and several queues are read at once. The kernel
+ * takes that for random access and fetches page after page. One sequential read of a block serves all
+ * queues, at the full speed of the disk and in large pages, which are cheap to evict.
+ *
+ * <p>Threads: any that may block on the disk. Errors: none; whoever reads a record finds out whether
+ * it can be read.
+ */
+final class ReadAhead {
+
+    /** Blocks of 1 MiB load more slowly. */
+    static final int BLOCK_BYTES = 4 << 20;
+
+    /** One random read takes an SSD about as long as reading so much in sequence. */
+    private static final int MAX_GAP_BYTES = 256 * 1024;
+
+    private static final int MIN_RECORDS = 4;
+
+    /** With larger steps, the disk is idle while the bytes are copied. */
+    private static final int STEP_BYTES = 64 * 1024;
+
+    private static final int KEPT_AFTER_END_BYTES = 256 * 1024;
+    private static final int LOCKS = 16;
+
+    private final CommitLog commitLog;
+    private final ColdRead coldRead;
+    private final long openedAt;
+    private final ReentrantLock[] locks =
+            Stream.generate(ReentrantLock::new).limit(LOCKS).toArray(ReentrantLock[]::new);
+    private final ThreadLocal<ByteBuffer> scratch =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(STEP_BYTES));
+
+    /** @param openedAt end of the log when the store was opened */
+    ReadAhead(CommitLog commitLog, ColdRead coldRead, long openedAt) {
+        this.commitLog = commitLog;
+        this.coldRead = coldRead;
+        this.openedAt = openedAt;
+    }
+
+    /** Whether it pays to read all of a span of the log for so many records in it. */
+    static boolean isDense(int records, long spanBytes) {
+        return records >= MIN_RECORDS && spanBytes <= (long) records * MAX_GAP_BYTES;
+    }
+
+    /**
+     * Loads the block of a record, unless it is cached. The file is leased.
+     *
+     * @return the physical offset at which the block ends
+     */
+    long load(MappedFile file, long physicalOffset) {
+        int position = (int) (physicalOffset - file.firstOffset());
+        int from = position / BLOCK_BYTES * BLOCK_BYTES;
+        long written = commitLog.writtenOffset();
+        long end =
+                Math.min(
+                        Math.min(file.endOffset(), written),
+                        file.firstOffset() + from + BLOCK_BYTES);
+        int to = (int) (end - file.firstOffset());
+        if (position >= to || isCached(file, position, to)) {
+            return end;
+        }
+        if (!coldRead.mayBeEvicted(physicalOffset, written)) {
+            // The machine has restarted. This may be an io thread, so leave it to the next read.
+            coldRead.noteEvictedBelow(openedAt);
+            return end;
+        }
+        ReentrantLock lock = locks[(int) (physicalOffset / BLOCK_BYTES % LOCKS)];
+        lock.lock();
+        try {
+            if (isCached(file, position, to)) {
+                return end; // the reader of another queue was first
+            }
+            file.isReadable(from, to, scratch.get());
+        } finally {
+            lock.unlock();
+        }
+        coldRead.noteLoaded(to - from, commitLog.writtenOffset());
+        keepEndOfLog();
+        return end;
+    }
+
+    /** Asks for two pages only: each costs the kernel a lookup. */
+    private static boolean isCached(MappedFile file, int from, int to) {
+        return file.isCached(to - 1) && file.isCached(from);
+    }
+
+    /**
+     * Loading evicts the zeroed pages after the end of the log too. An append to a part of such a page
+     * would have to wait until the disk has read it.
+     */
+    private void keepEndOfLog() {
+        long written = commitLog.writtenOffset();
+        MappedFile file = commitLog.files().find(written).orElse(null);
+        if (file == null || !file.tryLease()) {
+            return;
+        }
+        try {
+            int from = (int) (written - file.firstOffset());
+            int length = Math.min(KEPT_AFTER_END_BYTES, file.allocatedEnd() - from);
+            file.isReadable(from, from + length, scratch.get());
+        } finally {
+            file.release();
+        }
+    }
+}
