@@ -272,7 +272,7 @@ public final class EventLoops implements AutoCloseable {
 
         /** After this many reads the answers are sent, and other connections get their turn. */
         int maxReadsInARow() {
-            return 16;
+            return 4;
         }
 
         Class<? extends ServerChannel> serverChannel() {
