@@ -77,7 +77,8 @@ final class LockTimes {
             writeNanos[i] = System.nanoTime() - since;
             store.dispatched().reach(store.offsets().max() - MOST_BEHIND_BYTES).join();
         }
-        return String.format(Locale.ROOT, "%.4f %.4f", micros(appendNanos), micros(writeNanos));
+        return String.format(
+                Locale.ROOT, "append %.4f%nwrite %.4f", micros(appendNanos), micros(writeNanos));
     }
 
     private long nanosOf(BooleanSupplier step) {
