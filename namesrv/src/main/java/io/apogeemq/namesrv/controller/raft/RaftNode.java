@@ -241,8 +241,20 @@ public final class RaftNode implements Consensus {
             // executor to end, with the lock that its tasks need.
             var division = (RaftClientAsynchronousProtocol) server.getDivision(groupId);
             return division.submitClientRequestAsync(request).thenApply(RaftNode::answer);
-        } catch (IOException | RuntimeException e) { // a log that has just closed throws the latter
+        } catch (IOException e) {
             return CompletableFuture.failedFuture(notLeader(e.toString()));
+        } catch (RuntimeException e) { // expected only from a log that has just closed
+            return CompletableFuture.failedFuture(isStopping() ? notLeader(e.toString()) : e);
+        }
+    }
+
+    private boolean isStopping() {
+        try {
+            return isClosed.get()
+                    || ended.isDone()
+                    || server.getDivision(groupId).getInfo().getLifeCycleState().isClosingOrClosed();
+        } catch (IOException closed) {
+            return true;
         }
     }
 
