@@ -36,6 +36,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * The one calculation of lag. It needs no member of a group, and its cost does not depend on the
@@ -172,7 +173,7 @@ final class LagCalculator {
      * The backlogs of all groups that exist and keep their offsets here. Reads no file for a queue
      * that is consumed.
      */
-    List<Backlog> backlogs(boolean byQueue) {
+    List<Backlog> backlogs(boolean byQueue, BooleanSupplier isWanted) {
         retries.ifPresent(WaitingRetries::refresh);
         List<Backlog> all = new ArrayList<>();
         UncheckedIOException failure = null;
@@ -186,11 +187,14 @@ final class LagCalculator {
             boolean hasRetried =
                     !consumed.add(retryTopic); // retries wait before there is an offset
             for (String topic : consumed) {
+                if (!isWanted.getAsBoolean()) {
+                    return List.of();
+                }
                 boolean isRetry = topic.equals(retryTopic);
                 long waiting = isRetry ? waitingIn(topic) : 0;
                 try {
                     topics.find(topic)
-                            .map(it -> backlog(group, it, members.hasMembers(), waiting, byQueue))
+                            .map(it -> backlog(group, it, members.hasMembers(), waiting, byQueue, isWanted))
                             .filter(it -> !isRetry || hasRetried || it.messages() > 0)
                             .ifPresent(all::add);
                 } catch (UncheckedIOException e) { // one bad file must not hide the other topics
@@ -199,7 +203,7 @@ final class LagCalculator {
             }
         }
         store.failingTasks().completed("backlogs", failure);
-        return all;
+        return isWanted.getAsBoolean() ? all : List.of();
     }
 
     private long waitingIn(String retryTopic) {
@@ -207,7 +211,7 @@ final class LagCalculator {
     }
 
     private Backlog backlog(
-            String group, TopicConfig config, boolean isOnline, long waiting, boolean byQueue) {
+            String group, TopicConfig config, boolean isOnline, long waiting, boolean byQueue, BooleanSupplier isWanted) {
         String topic = config.topicName();
         long ready = 0;
         long inFlight = 0;
@@ -216,7 +220,7 @@ final class LagCalculator {
         long oldest = 0;
         long oldestReady = 0;
         List<Long> behind = byQueue ? new ArrayList<>() : List.of();
-        for (int queueId = 0; queueId < config.readQueueNums(); queueId++) {
+        for (int queueId = 0; queueId < config.readQueueNums() && isWanted.getAsBoolean(); queueId++) {
             var at = QueueStanding.of(offsets, store, group, topic, queueId);
             Open open = open(at, group, topic, queueId, isOnline);
             long age = open.oldest < at.end() ? age(topic, queueId, open.oldest).orElse(0) : 0;

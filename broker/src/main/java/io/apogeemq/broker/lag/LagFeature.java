@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 
 /** Tells how far groups are behind. */
 public final class LagFeature {
@@ -100,9 +101,13 @@ public final class LagFeature {
                 LIST_GROUP_SUMMARIES, summaries::list, Permission.listing(GROUP), ADMIN, ANY_ROLE);
     }
 
-    /** The backlogs of all groups; may wait for the disk. */
-    public List<Backlog> backlogs(boolean byQueue) {
-        return calculator.backlogs(byQueue);
+    /**
+     * The backlogs of all groups; may wait for the disk.
+     *
+     * @param isWanted asked before each queue. Once it says no, which must be for good, the result is empty
+     */
+    public List<Backlog> backlogs(boolean byQueue, BooleanSupplier isWanted) {
+        return calculator.backlogs(byQueue, isWanted);
     }
 
     /** Begins a reading of the lag by group and topic, for one thread that may block on the disk. */

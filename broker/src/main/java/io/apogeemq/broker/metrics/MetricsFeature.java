@@ -22,7 +22,7 @@ import java.util.List;
  * Measures the features of one role. What is read from the store is missing while the role changes.
  *
  * <p>Threads: those of scrapes. They hold {@code storeLock} while they read the store, so that it is
- * not closed under them, but never while they wait for a scraper.
+ * not closed under them, but never while they wait for a scraper. When the role ends they stop reading.
  */
 public final class MetricsFeature {
     private static final String TASK = "metrics";
@@ -54,8 +54,9 @@ public final class MetricsFeature {
     }
 
     private void stop() {
-        synchronized (storeLock) { // waits for a scrape that reads
-            isServing = false;
+        isServing = false;
+        synchronized (storeLock) {
+            // A scrape that reads has seen that, and left the store.
         }
     }
 
@@ -111,13 +112,13 @@ public final class MetricsFeature {
             store.addLog();
             sources.delays.timers().ifPresent(it -> store.addTimers(it, sources.topics));
         }
-        if (scrape.isOn(MetricsKeys.TRANSACTIONS)) {
+        if (isServing && scrape.isOn(MetricsKeys.TRANSACTIONS)) {
             sources.transactions.count().ifPresent(traffic::addOpenTransactions);
         }
         if (!scrape.isOn(MetricsKeys.LAG) || !host.isMaster()) { // or sums would count it twice
             return List.of();
         }
         LagMetrics.addDeadLetters(sources, host.store(), scrape);
-        return sources.lag.backlogs(scrape.isOn(MetricsKeys.PER_QUEUE));
+        return sources.lag.backlogs(scrape.isOn(MetricsKeys.PER_QUEUE), () -> isServing);
     }
 }
