@@ -15,6 +15,7 @@ import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection.FilterTrial;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection.Stall;
+import io.apogeemq.store.MessageStore;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.SortedSet;
@@ -35,6 +36,7 @@ final class GroupInspector {
     private final ReadQuotas quotas;
     private final StallWatch stalls;
     private final FilterProbe probe;
+    private final long countsSinceMillis; // an earlier process or master has served before
 
     GroupInspector(
             FeatureHost host,
@@ -52,6 +54,7 @@ final class GroupInspector {
         this.quotas = quotas;
         this.stalls = stalls;
         this.probe = new FilterProbe(host.store(), groups.filters());
+        this.countsSinceMillis = host.clock().millis();
     }
 
     GroupInspection inspect(String name) {
@@ -87,6 +90,7 @@ final class GroupInspector {
     private GroupInspection.Topic topic(
             String groupName, ConsumerGroup group, TopicConfig topic, StallWatch.Sample sample) {
         String name = topic.topicName();
+        FilterTrial trial = trial(group, topic);
         return new GroupInspection.Topic(
                 name,
                 groups.configs().isReadForbidden(groupName, name),
@@ -94,8 +98,28 @@ final class GroupInspector {
                 stats.view("GROUP_GET_NUMS", name + '@' + groupName, any -> true)
                         .map(it -> it.statsDay().sum())
                         .orElse(0L),
-                trial(group, topic),
+                mayHaveGotMore(topic, trial),
+                trial,
                 stalls(group, name, sample));
+    }
+
+    /** In the first day of counting: whether the topic is older, and the trial has left messages out. */
+    private boolean mayHaveGotMore(TopicConfig topic, FilterTrial trial) {
+        long countedMillis = host.clock().millis() - countsSinceMillis;
+        if (trial.skipped() == 0 || countedMillis >= TimeUnit.DAYS.toMillis(1)) {
+            return false;
+        }
+        MessageStore store = host.store();
+        String name = topic.topicName();
+        long stored = 0;
+        boolean isOlder = false;
+        for (int id = 0; id < topic.readQueueNums(); id++) {
+            long first = store.minOffset(name, id);
+            long messages = store.maxOffset(name, id) - first;
+            stored += messages;
+            isOlder = isOlder || (messages > 0 && store.storeTimestamp(name, id, first) < countsSinceMillis);
+        }
+        return isOlder && stored > trial.skipped();
     }
 
     private List<Stall> stalls(ConsumerGroup group, String topic, StallWatch.Sample sample) {

@@ -30,6 +30,7 @@ final class FilterMatchesNothing implements Check {
         String topic = subscription.topic();
         long skipped = 0;
         long delivered = 0;
+        boolean mayHaveGotMore = false;
         SortedSet<String> tags = new TreeSet<>();
         for (GroupFacts.Placement at : group.placements(topic)) {
             at.broker().inspection().neededFor(Kind.FILTER_MATCHES_NOTHING, findings);
@@ -40,11 +41,12 @@ final class FilterMatchesNothing implements Check {
                 }
                 skipped += tried.filter().skipped();
                 delivered += tried.deliveredInDay();
+                mayHaveGotMore |= tried.mayHaveGotMore();
                 tags.addAll(tried.filter().tags());
             }
         }
         if (skipped > 0) {
-            boolean mayBeRare = delivered > 0 || skipped < ENOUGH_MESSAGES;
+            boolean mayBeRare = delivered > 0 || mayHaveGotMore || skipped < ENOUGH_MESSAGES;
             findings.add(
                     Finding.of(
                                     Kind.FILTER_MATCHES_NOTHING,

@@ -83,6 +83,8 @@ public record GroupInspection(
     /**
      * @param queuesInUse readQueueNums would have to be this for the group to get all messages
      * @param deliveredInDay messages that the group got in the last 24 hours
+     * @param mayHaveGotMore whether it may have got messages, other than those of the trial, before
+     *     the broker began to count
      * @param stalls the queues in which messages wait
      */
     public record Topic(
@@ -90,6 +92,7 @@ public record GroupInspection(
             boolean isPaused,
             int queuesInUse,
             long deliveredInDay,
+            boolean mayHaveGotMore,
             FilterTrial filter,
             List<Stall> stalls)
             implements JsonBody {
@@ -103,6 +106,7 @@ public record GroupInspection(
                     in.booleanOr("paused", false),
                     in.requireInt("queuesInUse"),
                     in.requireLong("deliveredInDay"),
+                    in.booleanOr("mayHaveGotMore", false),
                     FilterTrial.read(in.requireObject("filter")),
                     in.arrayOrEmpty("stalls").toObjects(Stall::read));
         }
@@ -114,6 +118,7 @@ public record GroupInspection(
                     .member("paused", isPaused)
                     .member("queuesInUse", queuesInUse)
                     .member("deliveredInDay", deliveredInDay)
+                    .member("mayHaveGotMore", mayHaveGotMore)
                     .member("filter", filter)
                     .objects("stalls", stalls)
                     .endObject();
