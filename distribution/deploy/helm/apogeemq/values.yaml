@@ -14,6 +14,22 @@ updateStrategy: RollingUpdate
 # text or json
 logFormat: text
 
+# Names of Secrets that exist in the namespace. The chart creates none, and never reads them.
+secrets:
+  # Its entries become variables of every pod, such as APOGEE_INNER_CLIENT_AUTHENTICATION_CREDENTIALS.
+  env: ""
+  # Its entries become files of every broker in /etc/apogeemq-secrets, for passwordKeyFile and plainAclFile.
+  files: ""
+
+tls:
+  # The name of a Secret with tls.crt, tls.key and ca.crt, for every pod. Host names are not verified,
+  # since brokers are reached at their pods' addresses: use an authority that signs nothing else.
+  secret: ""
+  # permissive also accepts plaintext.
+  mode: enforcing
+  # Whether servers connect to each other with TLS. false is for the first step from plaintext.
+  connect: true
+
 # Three pods, each a NameServer with a controller.
 namesrv:
   # Keys of docs/reference/configuration.md. Leave ports, addresses and paths to the chart.

@@ -5,17 +5,33 @@
 {{- end }}
 {{- end }}
 
+{{/* The variables for .Values.tls. Unlike settings, they also reach mqadmin in a pod. */}}
+{{- define "apogeemq.tlsEnv" -}}
+{{- if not (has .mode (list "enforcing" "permissive")) }}{{ fail (printf "tls.mode is '%v': use enforcing or permissive" .mode) }}{{ end -}}
+{{- if and (eq .mode "enforcing") (not .connect) }}{{ fail "servers that enforce TLS would refuse each other: set tls.connect=true or tls.mode=permissive" }}{{ end -}}
+- {name: APOGEE_TLS_SERVER_MODE, value: {{ .mode }}}
+- {name: APOGEE_TLS_SERVER_CERT_PATH, value: /etc/apogeemq-tls/tls.crt}
+- {name: APOGEE_TLS_SERVER_KEY_PATH, value: /etc/apogeemq-tls/tls.key}
+- {name: APOGEE_TLS_ENABLE, value: {{ quote .connect }}}
+- {name: APOGEE_TLS_CLIENT_TRUST_CERT_PATH, value: /etc/apogeemq-tls/ca.crt}
+- {name: APOGEE_TLS_CLIENT_VERIFY_HOSTNAME, value: "false"}
+{{- end }}
+
 {{/*
 Three pods of one kind, with their settings, names and disruption budget. Takes a dict:
   root      the chart's context
   name      what follows the release's name
   values    .Values.namesrv or .Values.broker
   settings  what the chart sets; it wins over values.settings
+  files     the name of a Secret to mount, if any
   program   the script to run, and podSetting, its one setting that differs between pods
   ports     numbers by name; "http" serves the probes, and "grpc" gets a Service of the ready pods
 */}}
 {{- define "apogeemq.group" -}}
 {{- $all := .root.Values -}}
+{{- /* Absent after an upgrade with --reuse-values from a chart without them. */ -}}
+{{- $secrets := $all.secrets | default dict -}}
+{{- $tls := mergeOverwrite (dict "mode" "enforcing" "connect" true) ($all.tls | default dict) -}}
 {{- $name := printf "%s-%s" .root.Release.Name .name -}}
 {{- if gt (len $name) 52 }}{{ fail (printf "'%s' is longer than the 52 characters of a StatefulSet's name: shorten the release's name" $name) }}{{ end -}}
 {{- $labels := dict "app.kubernetes.io/name" "apogeemq" "app.kubernetes.io/instance" .root.Release.Name "app.kubernetes.io/component" .name | toYaml -}}
@@ -88,6 +104,9 @@ spec:
         checksum/settings: {{ sha256sum $properties | quote }}
         prometheus.io/scrape: "true"
         prometheus.io/port: {{ .ports.http | quote }}
+        {{- if and $tls.secret (eq $tls.mode "enforcing") }}
+        prometheus.io/scheme: https
+        {{- end }}
     spec:
       automountServiceAccountToken: false
       # The variables of a Service named apogee-* would be read as settings.
@@ -116,6 +135,10 @@ spec:
           image: {{ required "name the image that you have built: --set image=NAME:TAG" $all.image | quote }}
           imagePullPolicy: {{ $all.imagePullPolicy }}
           command: [{{ .program }}, -c, /etc/apogeemq/server.conf, {{ quote .podSetting }}]
+          {{- with $secrets.env }}
+          envFrom:
+            - secretRef: {name: {{ quote . }}}
+          {{- end }}
           env:
             - name: POD_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
@@ -133,6 +156,9 @@ spec:
             # A pod returns with another address; the JVM would remember the old one for 30 s.
             - name: JAVA_OPT
               value: {{ printf "-Dsun.net.inetaddr.ttl=2 %s" .values.javaOptions | trim | quote }}
+            {{- if $tls.secret }}
+            {{- include "apogeemq.tlsEnv" $tls | nindent 12 }}
+            {{- end }}
           ports:
             {{- range $port, $number := .ports }}
             - {name: {{ $port }}, containerPort: {{ $number }}}
@@ -158,9 +184,26 @@ spec:
             - {name: settings, mountPath: /etc/apogeemq, readOnly: true}
             # Native libraries are unpacked there.
             - {name: tmp, mountPath: /tmp}
+            {{- if $tls.secret }}
+            - {name: tls, mountPath: /etc/apogeemq-tls, readOnly: true}
+            {{- end }}
+            {{- if .files }}
+            - {name: secrets, mountPath: /etc/apogeemq-secrets, readOnly: true}
+            {{- end }}
       volumes:
         - {name: settings, configMap: {name: {{ $name }}}}
         - {name: tmp, emptyDir: {}}
+        {{- with $tls.secret }}
+        # With items, a pod names the entry that is missing. 288 is mode 0440.
+        - name: tls
+          secret:
+            secretName: {{ quote . }}
+            defaultMode: 288
+            items: [{key: tls.crt, path: tls.crt}, {key: tls.key, path: tls.key}, {key: ca.crt, path: ca.crt}]
+        {{- end }}
+        {{- with .files }}
+        - {name: secrets, secret: {secretName: {{ quote . }}, defaultMode: 288}}
+        {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: state

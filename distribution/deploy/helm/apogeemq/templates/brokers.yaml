@@ -13,6 +13,7 @@
     "namesrvAddr" (include "apogeemq.addresses" (list $ 9876))
     "enableControllerMode" "true"
     "controllerAddr" (include "apogeemq.addresses" (list $ 9878))))
+  "files" ($.Values.secrets | default dict).files
   "program" "mqbroker"
   "podSetting" "brokerIP1=$(POD_IP)"
   "ports" (merge (ternary (dict "grpc" 8081) dict $grpc)

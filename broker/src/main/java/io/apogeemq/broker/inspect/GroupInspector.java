@@ -117,7 +117,10 @@ final class GroupInspector {
             long first = store.minOffset(name, id);
             long messages = store.maxOffset(name, id) - first;
             stored += messages;
-            isOlder = isOlder || (messages > 0 && store.storeTimestamp(name, id, first) < countsSinceMillis);
+            isOlder =
+                    isOlder
+                            || (messages > 0
+                                    && store.storeTimestamp(name, id, first) < countsSinceMillis);
         }
         return isOlder && stored > trial.skipped();
     }

@@ -194,7 +194,15 @@ final class LagCalculator {
                 long waiting = isRetry ? waitingIn(topic) : 0;
                 try {
                     topics.find(topic)
-                            .map(it -> backlog(group, it, members.hasMembers(), waiting, byQueue, isWanted))
+                            .map(
+                                    it ->
+                                            backlog(
+                                                    group,
+                                                    it,
+                                                    members.hasMembers(),
+                                                    waiting,
+                                                    byQueue,
+                                                    isWanted))
                             .filter(it -> !isRetry || hasRetried || it.messages() > 0)
                             .ifPresent(all::add);
                 } catch (UncheckedIOException e) { // one bad file must not hide the other topics
@@ -211,7 +219,12 @@ final class LagCalculator {
     }
 
     private Backlog backlog(
-            String group, TopicConfig config, boolean isOnline, long waiting, boolean byQueue, BooleanSupplier isWanted) {
+            String group,
+            TopicConfig config,
+            boolean isOnline,
+            long waiting,
+            boolean byQueue,
+            BooleanSupplier isWanted) {
         String topic = config.topicName();
         long ready = 0;
         long inFlight = 0;
@@ -220,7 +233,9 @@ final class LagCalculator {
         long oldest = 0;
         long oldestReady = 0;
         List<Long> behind = byQueue ? new ArrayList<>() : List.of();
-        for (int queueId = 0; queueId < config.readQueueNums() && isWanted.getAsBoolean(); queueId++) {
+        for (int queueId = 0;
+                queueId < config.readQueueNums() && isWanted.getAsBoolean();
+                queueId++) {
             var at = QueueStanding.of(offsets, store, group, topic, queueId);
             Open open = open(at, group, topic, queueId, isOnline);
             long age = open.oldest < at.end() ? age(topic, queueId, open.oldest).orElse(0) : 0;

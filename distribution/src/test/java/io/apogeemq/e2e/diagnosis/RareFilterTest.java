@@ -29,8 +29,10 @@ class RareFilterTest {
                 patient.consume("rare", "Long", "refunded");
                 patient.consume("typo", "Short", "Paid");
 
-                assertEquals(Severity.NOTE, patient.found("rare", FILTER_MATCHES_NOTHING).severity());
-                assertEquals(Severity.WARNING, patient.found("typo", FILTER_MATCHES_NOTHING).severity());
+                assertEquals(
+                        Severity.NOTE, patient.found("rare", FILTER_MATCHES_NOTHING).severity());
+                assertEquals(
+                        Severity.WARNING, patient.found("typo", FILTER_MATCHES_NOTHING).severity());
             }
         }
     }

@@ -252,7 +252,10 @@ public final class RaftNode implements Consensus {
         try {
             return isClosed.get()
                     || ended.isDone()
-                    || server.getDivision(groupId).getInfo().getLifeCycleState().isClosingOrClosed();
+                    || server.getDivision(groupId)
+                            .getInfo()
+                            .getLifeCycleState()
+                            .isClosingOrClosed();
         } catch (IOException closed) {
             return true;
         }
