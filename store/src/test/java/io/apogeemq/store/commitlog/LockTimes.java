@@ -13,12 +13,12 @@ import java.util.Locale;
 import java.util.function.BooleanSupplier;
 
 /**
- * How long a message holds each of the two locks of {@link LogEnd}, when one thread appends. The
- * append lock is charged with staging less encoding, the write lock with publishing. Both include
- * a little work outside the lock.
+ * How long a message holds the append lock and the log file, when one thread appends. The lock is
+ * charged with the median of staging less encoding. The file gets all the rest of staging and
+ * publishing: the writes, and the blocks that an appender now and then allocates.
  *
  * <p>A command, used by {@code measure-serial-share}: the arguments are {@code produce} or {@code
- * batch}, and the number of messages. It prints the two medians in microseconds a message.
+ * batch}, and the number of messages. It prints both times in microseconds a message.
  */
 final class LockTimes {
     private static final int MESSAGES_PER_WRITE = 64; // what one read of a busy connection brings
@@ -68,17 +68,19 @@ final class LockTimes {
     }
 
     private String measure(int messages) {
-        long[] appendNanos = new long[messages / MESSAGES_PER_WRITE];
-        long[] writeNanos = new long[appendNanos.length];
-        for (int i = 0; i < appendNanos.length; i++) {
-            appendNanos[i] = nanosOf(stage) - nanosOf(encode);
+        long[] stageNanos = new long[messages / MESSAGES_PER_WRITE];
+        long allNanos = 0;
+        for (int i = 0; i < stageNanos.length; i++) {
+            stageNanos[i] = nanosOf(stage) - nanosOf(encode);
             long since = System.nanoTime();
             store.publish();
-            writeNanos[i] = System.nanoTime() - since;
+            allNanos += stageNanos[i] + System.nanoTime() - since;
             store.dispatched().reach(store.offsets().max() - MOST_BEHIND_BYTES).join();
         }
-        return String.format(
-                Locale.ROOT, "append %.4f%nwrite %.4f", micros(appendNanos), micros(writeNanos));
+        Arrays.sort(stageNanos);
+        double append = stageNanos[stageNanos.length / 2] / 1000.0 / MESSAGES_PER_WRITE;
+        double all = allNanos / 1000.0 / MESSAGES_PER_WRITE / stageNanos.length;
+        return String.format(Locale.ROOT, "append %.4f%nwrite %.4f", append, all - append);
     }
 
     private long nanosOf(BooleanSupplier step) {
@@ -91,18 +93,13 @@ final class LockTimes {
         return System.nanoTime() - since;
     }
 
-    /** The median of the second half; the first is the warm-up. */
-    private static double micros(long[] nanosOfWrites) {
-        int half = nanosOfWrites.length / 2;
-        Arrays.sort(nanosOfWrites, half, nanosOfWrites.length);
-        return nanosOfWrites[half + half / 2] / 1000.0 / MESSAGES_PER_WRITE;
-    }
-
     public static void main(String[] arguments) {
         try (BenchmarkStore bench = BenchmarkStore.started()) {
             MessageStore store = bench.store();
             LockTimes times = arguments[0].equals("batch") ? ofBatches(store) : ofSingles(store);
-            System.out.println(times.measure(Integer.parseInt(arguments[1])));
+            int half = Integer.parseInt(arguments[1]) / 2;
+            times.measure(half); // compiles
+            System.out.println(times.measure(half));
         }
     }
 }
