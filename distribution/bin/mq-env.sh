@@ -88,6 +88,7 @@ run_java() {
     # class archive, as in a copied installation.
     # A later second compiler and neither leak detector nor flight recorder events in Netty make a start cheaper.
     # With a compiler thread for most cores, a large machine would need over 200 MiB more than server_memory allows for.
+    # Inlining only small methods halves the work of the second compiler, and the code is as fast.
     # Below MetaspaceSize, loading classes causes no full collection.
     # The unquoted words are lists of options: they are split, but not expanded as file patterns.
     set -f
@@ -96,7 +97,7 @@ run_java() {
         $(native_access) $(heap_option "$heap") "-XX:MaxDirectMemorySize=$direct" \
         -Xss512k -XX:ReservedCodeCacheSize=48m -XX:-UsePerfData \
         -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=30000 \
-        $(unless_given -XX:CICompilerCount=2 -XX:MetaspaceSize=96m) \
+        $(unless_given -XX:CICompilerCount=2 -XX:FreqInlineSize=120 -XX:MetaspaceSize=96m) \
         -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false \
         -XX:+ExitOnOutOfMemoryError -XX:+HeapDumpOnOutOfMemoryError "-XX:HeapDumpPath=$state_dir/logs" \
         ${JAVA_OPT:-} \
