@@ -69,3 +69,11 @@ collector_options() {
     done
     [ -z "$chosen" ] || echo "-XX:+$chosen"
 }
+
+# compiler_options JAVA_HOME: prints the options of the JIT compilers. A JVM refuses those of a compiler that it
+# lacks: Zero has none, and the client and minimal JVMs have only the first.
+compiler_options() {
+    [ ! -d "$1/lib/zero" ] || return 0
+    unless_given -XX:CICompilerCount=2
+    [ -d "$1/lib/client" ] || [ -d "$1/lib/minimal" ] || unless_given -XX:FreqInlineSize=120
+}

@@ -97,7 +97,7 @@ run_java() {
         $(native_access) $(heap_option "$heap") "-XX:MaxDirectMemorySize=$direct" \
         -Xss512k -XX:ReservedCodeCacheSize=48m -XX:-UsePerfData \
         -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=30000 \
-        $(unless_given -XX:CICompilerCount=2 -XX:FreqInlineSize=120 -XX:MetaspaceSize=96m) \
+        $(compiler_options "$(java_home)") $(unless_given -XX:MetaspaceSize=96m) \
         -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false \
         -XX:+ExitOnOutOfMemoryError -XX:+HeapDumpOnOutOfMemoryError "-XX:HeapDumpPath=$state_dir/logs" \
         ${JAVA_OPT:-} \

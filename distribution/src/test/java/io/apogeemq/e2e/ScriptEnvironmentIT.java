@@ -82,6 +82,24 @@ class ScriptEnvironmentIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"server, true, true", "client, true, false", "zero, false, false"})
+    void aJvmGetsNoOptionOfACompilerThatItLacks(String variant, boolean hasFirst, boolean hasSecond)
+            throws IOException {
+        Path home = FOLDER.resolve("jvm-" + variant);
+        Files.createDirectories(home.resolve("lib").resolve(variant));
+        Path java = Files.createDirectories(home.resolve("bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\necho \"$@\"\n");
+        assertTrue(java.toFile().setExecutable(true));
+
+        try (OsProcess echo = start(Map.of("JAVA_HOME", home.toString()), "mqadmin")) {
+            assertEquals(0, echo.awaitExit(Deadline.LONG), echo::toString);
+            String options = String.join(" ", echo.out());
+            assertEquals(hasFirst, options.contains("-XX:CICompilerCount="), options);
+            assertEquals(hasSecond, options.contains("-XX:FreqInlineSize="), options);
+        }
+    }
+
     @Test
     void clusterExplainsAReadOnlyInstallInOneLine() {
         try (OsProcess refused = start(Map.of(), "cluster start 2m-noslave")) {
