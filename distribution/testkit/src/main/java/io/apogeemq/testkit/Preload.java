@@ -33,6 +33,8 @@ final class Preload implements Runnable {
 
     @Override
     public void run() {
+        // These two run initializers. Those of fastjson2 have had cycles, but every thread
+        // enters them by the same call, so a second one only waits.
         ConnectionLimit.ofThisProcess();
         WireJson.object("{}");
         load(BrokerServer.class);
