@@ -41,6 +41,7 @@ final class ConfirmWindow {
 
     // Guarded by isMeasuring.
     private long confirmNanos = MAX_CONFIRM_NANOS;
+    private long probedBytes; // the window that the last probe found
     private long probeDueNanos;
     private Probe probe; // null if none runs
 
@@ -89,6 +90,7 @@ final class ConfirmWindow {
         } else if (probe.endsWith(sample)) {
             confirmNanos = Math.max(MIN_CONFIRM_NANOS, ROUND_TRIPS * probe.roundTripNanos);
             probeDueNanos = nowNanos + PROBE_INTERVAL_NANOS;
+            probedBytes = probe.wide.bytesIn(confirmNanos);
             resize(probe.wide, timelyBytes);
             probe = null;
         }
@@ -97,7 +99,9 @@ final class ConfirmWindow {
 
     private void resize(Sample sample, long most) {
         timelyBytes = Math.max(MIN_BYTES, Math.min(sample.bytesIn(MAX_CONFIRM_NANOS), most));
-        bytes = Math.max(MIN_BYTES, Math.min(sample.bytesIn(confirmNanos), timelyBytes));
+        // A distant slave confirms less in a narrower window, which must not narrow it further.
+        long enough = Math.max(sample.bytesIn(confirmNanos), probedBytes);
+        bytes = Math.max(MIN_BYTES, Math.min(enough, timelyBytes));
     }
 
     /** So many bytes were confirmed in this time. */

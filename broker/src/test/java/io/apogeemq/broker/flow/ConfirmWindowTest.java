@@ -6,11 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.concurrent.OffsetWatermark;
 import java.time.Duration;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Producers that never stop, and a disk that flushes all that is written, one flush after another. */
+/** Producers that never stop, with a disk that makes one flush after another, or with a slave. */
 class ConfirmWindowTest {
     private static final long MIB = 1 << 20;
     private static final long START = 5L << 31;
@@ -54,6 +55,32 @@ class ConfirmWindowTest {
         sendBytes = 4 * MIB;
 
         assertTrue(overload(20, 5, 30) > 0.9);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 1", "100, 50", "100, 55", "100, 100"})
+    void keepsTheLinkToASlaveBusy(int mibPerSecond, int roundTripMillis) {
+        double busyShare = replicate(mibPerSecond, roundTripMillis, 60);
+
+        assertTrue(busyShare > 0.9, "busy: " + busyShare);
+    }
+
+    /** Unlike a disk, a link sends on while it waits. Returns the share of it that was used. */
+    private double replicate(int mibPerSecond, int roundTripMillis, int seconds) {
+        long bytesPerMilli = mibPerSecond * MIB / 1000;
+        long[] underWay = new long[roundTripMillis];
+        Arrays.fill(underWay, START);
+        long sent = START;
+        for (int milli = 0; milli < seconds * 1000; milli++) {
+            while (milli % 2 == 0 && window.hasRoom(written)) { // as often as LogRoom polls
+                written += 16 * sendBytes;
+            }
+            sent = Math.min(written, sent + bytesPerMilli);
+            underWay[milli % roundTripMillis] = sent;
+            clock.advanceMillis(1);
+            confirmed.advance(underWay[(milli + 1) % roundTripMillis]);
+        }
+        return (double) (sent - START) / (bytesPerMilli * seconds * 1000);
     }
 
     /** Returns the share of the disk's bandwidth that was used. */
