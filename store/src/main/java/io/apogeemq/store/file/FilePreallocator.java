@@ -42,6 +42,10 @@ public final class FilePreallocator implements AutoCloseable {
     static final int PAUSE_PER_FORCED_STEP = 4;
 
     private static final long MIN_PAUSE_NANOS = 1_000_000;
+
+    /** Also after a first step that stalled: the next file must not wait for long. */
+    static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The state of the log, as the preallocator needs it. */
@@ -269,6 +273,7 @@ public final class FilePreallocator implements AutoCloseable {
                 forcesBlocks
                         ? Math.max(MIN_PAUSE_NANOS, PAUSE_PER_FORCED_STEP * fastestStepNanos)
                         : PAUSE_NANOS;
+        nanos = Math.min(nanos, MAX_PAUSE_NANOS);
         pausedAtOffset = progress.appendedOffset();
         pauseEndNanos = clock.nanoTime() + nanos;
         isPausing = true;

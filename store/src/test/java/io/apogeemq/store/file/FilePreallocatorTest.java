@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +28,7 @@ class FilePreallocatorTest implements FilePreallocator.Progress {
     private FilePreallocator preallocator;
     private Loop.Turn turn;
     private long appendedOffset;
+    private Duration stepTime = STEP_TIME;
 
     @AfterEach
     void close() {
@@ -76,6 +78,14 @@ class FilePreallocatorTest implements FilePreallocator.Progress {
         assertTrue(file.allocatedEnd() > appendedOffset, "it works again when the log is slower");
     }
 
+    @Test
+    void returnsSoonAfterAFirstStepThatStalled() throws Exception {
+        open(true);
+        stepTime = Duration.ofSeconds(30);
+
+        assertEquals(FilePreallocator.MAX_PAUSE_NANOS, takeTurn());
+    }
+
     /** Takes a turn, and lets the pause pass that follows it. */
     private long takeTurn() throws Exception {
         long wait = turn.take();
@@ -112,7 +122,7 @@ class FilePreallocatorTest implements FilePreallocator.Progress {
     @Override
     public boolean grow(WriteGate.Growth step) throws IOException {
         step.run();
-        clock.advance(STEP_TIME);
+        clock.advance(stepTime);
         return true;
     }
 
