@@ -113,7 +113,7 @@ final class PopProcessor implements RequestProcessor {
                             room,
                             mayBlock);
             try {
-                round.takeFrom(topic, queues, topic.beginPop(now));
+                round.takeFrom(topic, queues, topic.beginPop(now, mayBlock));
             } catch (RuntimeException e) {
                 if (records.messages() == 0) { // else one bad queue would keep back the others
                     throw e;

@@ -121,16 +121,16 @@ final class PopTopic {
     }
 
     /** Whether this pop serves retries first. Neither they nor new messages can starve the other. */
-    boolean beginPop(long nowMillis) {
+    boolean beginPop(long nowMillis, boolean isRepeat) {
         if (nowMillis != lastPopMillis) {
             lastPopMillis = nowMillis;
         }
-        return pops++ % 2 == 0;
+        return (isRepeat ? pops - 1 : pops++) % 2 == 0;
     }
 
-    /** The queue that a pop looks at first: each in turn. */
-    int firstQueue(int queueCount) {
-        return Math.floorMod(firstQueue++, queueCount);
+    /** The queue that a pop looks at first: each in turn. A repeated look takes no new turn. */
+    int firstQueue(int queueCount, boolean isRepeat) {
+        return Math.floorMod(isRepeat ? firstQueue - 1 : firstQueue++, queueCount);
     }
 
     long lastPopMillis() {

@@ -15,7 +15,8 @@ import java.util.List;
  * One look of a pop at its queues. A queue is read without a lock, and leased only if no other pop has taken the same
  * messages meanwhile. So a read that waits for the disk holds up nobody.
  *
- * <p>Threads: confined to one; on an io thread it leaves out what may be cold.
+ * <p>Threads: confined to one; on an io thread it leaves out what may be cold. If it is the turn of such a queue, the
+ * round takes nothing, and is repeated on a cold read thread: new messages would keep old ones back for ever.
  */
 final class Round {
     /** Of the offsets in one run, which batches of acknowledgements name by bits. */
@@ -31,6 +32,7 @@ final class Round {
     private int maxNew;
     private long rest;
     private boolean hasSkippedCold;
+    private boolean isTurnOfCold;
     private boolean hasPassedMessages;
 
     /** @param maxNew how many more leases the limits allow */
@@ -75,7 +77,7 @@ final class Round {
         if (ask.queueId() >= 0) {
             visit(popped.queue(TopicMark.ORIGINAL, ask.queueId()));
         } else if (queueCount > 0) {
-            int first = room() > 0 ? popped.firstQueue(queueCount) : 0;
+            int first = room() > 0 ? popped.firstQueue(queueCount, mayBlock) : 0;
             for (int i = 0; i < queueCount; i++) {
                 visit(popped.queue(TopicMark.ORIGINAL, (first + i) % queueCount));
             }
@@ -149,7 +151,7 @@ final class Round {
     }
 
     private int room() {
-        return records.bytes() < maxBytes ? maxMessages - records.messages() : 0;
+        return !isTurnOfCold && records.bytes() < maxBytes ? maxMessages - records.messages() : 0;
     }
 
     private void takeNew(PopQueue queue, long first) {
@@ -191,6 +193,7 @@ final class Round {
     private boolean isLeftOut(ReadRequest read) {
         boolean isCold = !mayBlock && store.mayBeCold(read);
         hasSkippedCold |= isCold;
+        isTurnOfCold |= isCold && records.messages() == 0;
         return isCold;
     }
 

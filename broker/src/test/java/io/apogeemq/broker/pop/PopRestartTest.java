@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -103,6 +104,26 @@ class PopRestartTest {
 
             assertEquals(
                     List.of("c"), bodies(new Popper(broker, "FromLast", "Old").pop("initMode", 1)));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 32})
+    void newMessagesDoNotKeepBackOldOnesOfAnotherQueue(int messagesAPop) {
+        try (BrokerFixture broker =
+                new BrokerFixture(
+                        (StoreConfig it) -> it.toBuilder().hotBytes(10_000).build(), directory)) {
+            Popper group = Popper.of(broker, "Mixed", 2);
+            group.send(0, "old");
+            Popper.of(broker, "Busy", 1).send(0, "x".repeat(10_000));
+
+            List<String> popped = new ArrayList<>();
+            for (int turn = 0; turn < 2; turn++) {
+                group.send(1, "new");
+                popped.addAll(bodies(group.pop("maxMsgNums", messagesAPop)));
+            }
+
+            assertTrue(popped.contains("old"), popped::toString);
         }
     }
 
