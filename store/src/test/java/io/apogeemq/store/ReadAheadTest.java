@@ -72,6 +72,20 @@ class ReadAheadTest {
     }
 
     @Test
+    void loadsNoBlockForOneBatch() {
+        try (MessageStore store = filled(1)) {
+            store.appendBatch(StoreFixture.batch("burst", 0, numbers(32)));
+            append(store, "other", 0, FILLING);
+            awaitDispatched(store);
+            cache.evictAll();
+
+            assertEquals(numbers(32), bodies(store, "burst", 0, 0));
+
+            assertTrue(cache.copiedBytes <= 32 * PAGE, () -> cache.copiedBytes + " bytes");
+        }
+    }
+
+    @Test
     void keepsThePageOfTheNextAppendInMemory() {
         try (MessageStore store = filled(1)) {
             long end = store.offsets().max();
@@ -120,6 +134,7 @@ class ReadAheadTest {
             cache.badPage = (int) (store.physicalOffset("other", 0, 50) / PAGE) + 3;
 
             assertEquals(numbers(ROUNDS), bodies(store, "dense", 0, 0));
+            assertEquals(1, cache.failedReads);
         }
     }
 
@@ -165,6 +180,7 @@ class ReadAheadTest {
         private final Thread reader = Thread.currentThread();
         final BitSet pages = new BitSet();
         int badPage = -1;
+        int failedReads;
         int jumps; // pages fetched from the disk that do not follow a cached one
         long copiedBytes;
 
@@ -198,6 +214,7 @@ class ReadAheadTest {
 
         private void fetch(int page) throws IOException {
             if (page == badPage) {
+                failedReads++;
                 throw new IOException("Input/output error");
             }
             if (!pages.get(page) && page > 0 && !pages.get(page - 1)) {

@@ -24,7 +24,7 @@ final class ReadAhead {
     /** One random read takes an SSD about as long as reading so much in sequence. */
     private static final int MAX_GAP_BYTES = 256 * 1024;
 
-    private static final int MIN_RECORDS = 4;
+    private static final int MIN_PLACES = 4;
 
     /** With larger steps, the disk is idle while the bytes are copied. */
     private static final int STEP_BYTES = 64 * 1024;
@@ -40,6 +40,9 @@ final class ReadAhead {
     private final ThreadLocal<ByteBuffer> scratch =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(STEP_BYTES));
 
+    /** End of the last block that could not be loaded. A disk may take seconds for each attempt. */
+    private volatile long unreadableEnd = -1;
+
     /** @param openedAt end of the log when the store was opened */
     ReadAhead(CommitLog commitLog, ColdRead coldRead, long openedAt) {
         this.commitLog = commitLog;
@@ -47,9 +50,9 @@ final class ReadAhead {
         this.openedAt = openedAt;
     }
 
-    /** Whether it pays to read all of a span of the log for so many records in it. */
-    static boolean isDense(int records, long spanBytes) {
-        return records >= MIN_RECORDS && spanBytes <= (long) records * MAX_GAP_BYTES;
+    /** Whether it pays to read all of a span of the log for so many separate places in it. */
+    static boolean isDense(int places, long spanBytes) {
+        return places >= MIN_PLACES && spanBytes <= (long) places * MAX_GAP_BYTES;
     }
 
     /**
@@ -66,7 +69,7 @@ final class ReadAhead {
                         Math.min(file.endOffset(), written),
                         file.firstOffset() + from + BLOCK_BYTES);
         int to = (int) (end - file.firstOffset());
-        if (position >= to || isCached(file, position, to)) {
+        if (position >= to || end == unreadableEnd || isCached(file, position, to)) {
             return end;
         }
         if (!coldRead.mayBeEvicted(physicalOffset, written)) {
@@ -77,10 +80,12 @@ final class ReadAhead {
         ReentrantLock lock = locks[(int) (physicalOffset / BLOCK_BYTES % LOCKS)];
         lock.lock();
         try {
-            if (isCached(file, position, to)) {
+            if (end == unreadableEnd || isCached(file, position, to)) {
                 return end; // the reader of another queue was first
             }
-            file.isReadable(from, to, scratch.get());
+            if (!file.isReadable(from, to, scratch.get())) {
+                unreadableEnd = end;
+            }
         } finally {
             lock.unlock();
         }

@@ -37,7 +37,8 @@ final class SliceCollector {
     private boolean endsInBatch;
     private RecordProbe probe; // null until a record is not trusted
     private long firstProbed; // physical offset
-    private int probed;
+    private long probedEnd; // physical offset
+    private int probedPlaces; // contiguous records are one place
     private long loadedEnd; // physical offset
 
     SliceCollector(
@@ -210,9 +211,10 @@ final class SliceCollector {
             probe = trust.probe();
             firstProbed = physicalOffset;
         }
-        probed++;
+        probedPlaces += probedPlaces > 0 && physicalOffset == probedEnd ? 0 : 1;
+        probedEnd = physicalOffset + length;
         if (physicalOffset >= loadedEnd
-                && ReadAhead.isDense(probed, physicalOffset - firstProbed)) {
+                && ReadAhead.isDense(probedPlaces, physicalOffset - firstProbed)) {
             loadedEnd = readAhead.load(file, physicalOffset);
         }
         return trust.canReadHead(probe, file, physicalOffset, length);
