@@ -14,6 +14,12 @@
     <name>ApogeeMQ namesrv</name>
     <description>The stateless route registry</description>
 
+    <properties>
+        <!-- The broker's build waits for this one. The tests of Raft are long, and mostly wait. -->
+        <test.forks>4</test.forks>
+        <test.order>reversealphabetical</test.order>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.apogeemq</groupId>
