@@ -21,7 +21,6 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.tls.ClientTls;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -251,9 +250,7 @@ public final class PullConsumer implements AutoCloseable {
      */
     public void commit(Map<MessageQueue, Long> next) {
         requireOpen();
-        List<CompletableFuture<Void>> answers = new ArrayList<>();
-        next.forEach((queue, offset) -> answers.add(offsets.commit(queue, offset)));
-        answers.forEach(answer -> member.await(answer, "commit of group '" + group() + "'"));
+        member.await(offsets.commit(next), "commit of group '" + group() + "'");
     }
 
     /** Stops pulling and leaves the group, without a commit. A waiting poll returns no messages. */

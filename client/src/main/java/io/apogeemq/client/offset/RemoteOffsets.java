@@ -10,7 +10,9 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.offset.OffsetResponseHeader;
 import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -34,6 +36,7 @@ public final class RemoteOffsets implements ConsumeOffsets {
     private final QueueCalls brokers;
     private final String group;
     private final ConcurrentMap<MessageQueue, Sent> lastSent = new ConcurrentHashMap<>();
+    private final Set<MessageQueue> committedBefore = ConcurrentHashMap.newKeySet();
 
     /** An offset, and the number of store calls since its last change. */
     private record Sent(long offset, int calls) {}
@@ -52,6 +55,29 @@ public final class RemoteOffsets implements ConsumeOffsets {
                                 group, queue.topic(), queue.queueId(), true));
         return brokers.ask(
                 queue, "offset of group '" + group + "' in " + queue, request, this::offsetOrNone);
+    }
+
+    /**
+     * Stores offsets and completes when the brokers have confirmed them all. The first commit of a
+     * queue is repeated then: Apache's broker confirms all of a group's first offsets in a topic, but
+     * may lose some of those that come at the same time.
+     */
+    public CompletableFuture<Void> commit(Map<MessageQueue, Long> offsets) {
+        if (committedBefore.containsAll(offsets.keySet())) {
+            return commitEach(offsets);
+        }
+        Map<MessageQueue, Long> first = new HashMap<>(offsets);
+        first.keySet().removeAll(committedBefore);
+        return commitEach(offsets)
+                .thenCompose(confirmed -> commitEach(first))
+                .thenRun(() -> committedBefore.addAll(first.keySet()));
+    }
+
+    private CompletableFuture<Void> commitEach(Map<MessageQueue, Long> offsets) {
+        return CompletableFuture.allOf(
+                offsets.entrySet().stream()
+                        .map(offset -> commit(offset.getKey(), offset.getValue()))
+                        .toArray(CompletableFuture<?>[]::new));
     }
 
     /** Stores an offset and completes when the broker confirms it. */

@@ -118,6 +118,20 @@ class PullConsumerTest {
     }
 
     @Test
+    void repeatsOnlyTheFirstCommitOfAQueueWhichApachesBrokerMayLose() {
+        PullConsumer consumer = start(builder());
+        consumer.assign(List.of(Q0, Q1));
+        broker.losesNextCommit.add(Q1);
+
+        consumer.commit(Map.of(Q0, 2L, Q1, 3L));
+
+        assertEquals(Optional.of(3L), broker.offset(Q1));
+        broker.commits.clear();
+        consumer.commit(Map.of(Q0, 4L, Q1, 5L));
+        assertEquals(2, broker.commits.size());
+    }
+
+    @Test
     void seeksBackAndForth() throws Exception {
         broker.send(TOPIC, 0, 10);
         PullConsumer consumer = start(builder());

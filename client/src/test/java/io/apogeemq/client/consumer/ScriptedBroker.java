@@ -88,6 +88,9 @@ final class ScriptedBroker implements AutoCloseable {
     final AtomicInteger refusedLocks = new AtomicInteger();
     final List<SubscriptionData> checks = new CopyOnWriteArrayList<>();
 
+    /** Queues whose next commit is confirmed, but not stored. */
+    final Set<MessageQueue> losesNextCommit = ConcurrentHashMap.newKeySet();
+
     /** The answer to every question whether a filter is valid. */
     volatile int checkCode = ResponseCode.SUCCESS;
 
@@ -305,7 +308,10 @@ final class ScriptedBroker implements AutoCloseable {
         UpdateConsumerOffsetRequestHeader header =
                 UpdateConsumerOffsetRequestHeader.read(request.fields());
         commits.add(header);
-        offsets.merge(queue(header.topic(), header.queueId()), header.commitOffset(), Math::max);
+        MessageQueue queue = queue(header.topic(), header.queueId());
+        if (!losesNextCommit.remove(queue)) {
+            offsets.merge(queue, header.commitOffset(), Math::max);
+        }
         events.add("commit " + header.queueId() + "=" + header.commitOffset());
         ok(reply);
     }
