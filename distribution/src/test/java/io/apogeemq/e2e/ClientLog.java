@@ -26,6 +26,8 @@ public final class ClientLog {
                     Pattern.compile("doRebalance, .* %RETRY%.*, get consumer id list failed"),
                     // On a machine with nothing but loopback.
                     Pattern.compile("Failed to find a usable hardware address"),
+                    // Its first heartbeat is due while only an administration client runs.
+                    Pattern.compile("sending heartbeat, but no consumer and no producer"),
                     // Two of its threads send heartbeats at once.
                     Pattern.compile("lock heartBeat, but failed"),
                     // After a rebalance it pulls before its heartbeat has told the broker so.

@@ -82,19 +82,13 @@ final class Bench {
     /** Creates a topic on every broker and waits until the NameServers know it. */
     String newTopic(int queues) throws Exception {
         String topic = name("topic");
-        DefaultMQAdminExt admin = newAdmin();
-        admin.start();
-        try {
-            Expect.soon(() -> hasBroker(admin), () -> "no broker at " + nameServers);
-            for (var broker : admin.examineBrokerClusterInfo().getBrokerAddrTable().values()) {
-                admin.createAndUpdateTopicConfig(
-                        broker.selectBrokerAddr(),
-                        new TopicConfig(topic, queues, queues, READ_WRITE));
-            }
-            Expect.soon(() -> isKnown(admin, topic), () -> "no route of topic " + topic);
-        } finally {
-            admin.shutdown();
+        DefaultMQAdminExt admin = started(newAdmin());
+        Expect.soon(() -> hasBroker(admin), () -> "no broker at " + nameServers);
+        for (var broker : admin.examineBrokerClusterInfo().getBrokerAddrTable().values()) {
+            admin.createAndUpdateTopicConfig(
+                    broker.selectBrokerAddr(), new TopicConfig(topic, queues, queues, READ_WRITE));
         }
+        Expect.soon(() -> isKnown(admin, topic), () -> "no route of topic " + topic);
         return topic;
     }
 
@@ -103,15 +97,10 @@ final class Bench {
      * heartbeat is on its way: then with the next one.
      */
     void awaitCondition(String group, String topic, String condition) throws MQClientException {
-        DefaultMQAdminExt admin = newAdmin();
-        admin.start();
-        try {
-            Expect.soon(
-                    () -> condition.equals(conditionOf(admin, group, topic)),
-                    () -> "the broker does not know '" + condition + "' of " + group);
-        } finally {
-            admin.shutdown();
-        }
+        DefaultMQAdminExt admin = started(newAdmin());
+        Expect.soon(
+                () -> condition.equals(conditionOf(admin, group, topic)),
+                () -> "the broker does not know '" + condition + "' of " + group);
     }
 
     private static String conditionOf(DefaultMQAdminExt admin, String group, String topic) {
@@ -147,6 +136,11 @@ final class Bench {
     DefaultMQAdminExt admin() throws MQClientException {
         DefaultMQAdminExt admin = newAdmin();
         admin.setInstanceName(ownInstance());
+        return started(admin);
+    }
+
+    private DefaultMQAdminExt started(DefaultMQAdminExt admin) throws MQClientException {
+        admin.setAdminExtGroup("admins-" + shutdowns.size()); // an instance takes each group once
         admin.start();
         shutdowns.push(admin::shutdown);
         return admin;
