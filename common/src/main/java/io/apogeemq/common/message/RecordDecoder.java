@@ -94,7 +94,7 @@ public final class RecordDecoder {
     private MessageExt read(int start, int recordBytes) {
         int at = show(start, Math.min(recordBytes, WINDOW_BYTES));
         int magic = intAt(at + RecordLayout.MAGIC);
-        if (magic != RecordLayout.MAGIC_V1 && magic != RecordLayout.MAGIC_V2) {
+        if (!RecordLayout.isMessage(magic)) {
             throw damaged("magic", "'" + Integer.toHexString(magic) + "' is no message record");
         }
         int sysFlag = intAt(at + RecordLayout.SYS_FLAG);

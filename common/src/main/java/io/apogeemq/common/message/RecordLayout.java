@@ -146,6 +146,11 @@ public final class RecordLayout {
         return topicBytes > MAX_TOPIC_BYTES_V1 ? MAGIC_V2 : MAGIC_V1;
     }
 
+    /** Whether a record with this magic holds a message. */
+    public static boolean isMessage(int magic) {
+        return magic == MAGIC_V1 || magic == MAGIC_V2;
+    }
+
     /** Width of the topic length field. */
     public static int topicLengthBytes(int magic) {
         return magic == MAGIC_V2 ? 2 : 1;

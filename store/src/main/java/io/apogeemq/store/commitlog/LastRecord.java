@@ -35,7 +35,7 @@ public final class LastRecord {
             if (magic == RecordLayout.MAGIC_BLANK && recordsEnd == end && isFiller(file, at, end)) {
                 recordsEnd = at;
             }
-            boolean isRecord = magic == RecordLayout.MAGIC_V1 || magic == RecordLayout.MAGIC_V2;
+            boolean isRecord = RecordLayout.isMessage(magic);
             if (isRecord && isLast(file, at, recordsEnd)) {
                 return probe.scanner().storeTimestamp();
             }

@@ -253,7 +253,7 @@ public final class LogFollower {
     }
 
     private static boolean isPlausible(int size, int magic, int left) {
-        return (magic == RecordLayout.MAGIC_V1 || magic == RecordLayout.MAGIC_V2)
+        return RecordLayout.isMessage(magic)
                 && size >= RecordLayout.MIN_RECORD_BYTES
                 && size <= Math.min(left, LogWalk.MAX_RECORD_BYTES);
     }

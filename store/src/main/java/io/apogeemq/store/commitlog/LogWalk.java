@@ -179,7 +179,7 @@ public final class LogWalk implements AutoCloseable {
         if (size == 0 && magic == 0) {
             return RecordCheck.EMPTY;
         }
-        if (magic != RecordLayout.MAGIC_V1 && magic != RecordLayout.MAGIC_V2
+        if (!RecordLayout.isMessage(magic)
                 || size < RecordLayout.MIN_RECORD_BYTES
                 || size > Math.min(readable - position, MAX_RECORD_BYTES)) {
             return RecordCheck.DAMAGED;
@@ -288,7 +288,7 @@ public final class LogWalk implements AutoCloseable {
             zeros = 0;
             sawBytes = true;
             int magic = bytes.getInt(i + RecordLayout.MAGIC);
-            if (magic == RecordLayout.MAGIC_V1 || magic == RecordLayout.MAGIC_V2) {
+            if (RecordLayout.isMessage(magic)) {
                 searchAt = file.firstOffset() + position + (i - window.index(position));
                 if (inspect(file, searchAt) == RecordCheck.VALID) {
                     if (!isStale.test(scanner)) {

@@ -23,7 +23,7 @@ final class RecordDiagnosis {
         if (magic == RecordLayout.MAGIC_BLANK) {
             return "a filler of '" + size + "' bytes where '" + room + "' are left in the file";
         }
-        if (magic != RecordLayout.MAGIC_V1 && magic != RecordLayout.MAGIC_V2) {
+        if (!RecordLayout.isMessage(magic)) {
             return "magic is '" + HexFormat.of().toHexDigits(magic) + "', which is no record";
         }
         if (size < RecordLayout.MIN_RECORD_BYTES || size > room) {

@@ -53,7 +53,7 @@ final class RecordExtent {
     /** Whether a header with this physical offset is at an index. */
     static boolean beginsAt(ByteBuffer bytes, int at, long physicalOffset) {
         int magic = bytes.getInt(at + RecordLayout.MAGIC);
-        return (magic == RecordLayout.MAGIC_V1 || magic == RecordLayout.MAGIC_V2)
+        return RecordLayout.isMessage(magic)
                 && bytes.getLong(at + RecordLayout.PHYSICAL_OFFSET) == physicalOffset;
     }
 

@@ -96,9 +96,7 @@ public final class RecordScanner {
         if (size == 0 && magic == 0) {
             return RecordCheck.EMPTY;
         }
-        if (magic != RecordLayout.MAGIC_V1 && magic != RecordLayout.MAGIC_V2
-                || size < RecordLayout.MIN_RECORD_BYTES
-                || size > room) {
+        if (!RecordLayout.isMessage(magic) || size < RecordLayout.MIN_RECORD_BYTES || size > room) {
             return RecordCheck.DAMAGED;
         }
         recordBytes = size;

@@ -197,7 +197,7 @@ final class SliceCollector {
         long sizeAndMagic = map.getLong(position + RecordLayout.TOTAL_SIZE);
         int magic = (int) sizeAndMagic;
         return sizeAndMagic >>> Integer.SIZE == length
-                && (magic == RecordLayout.MAGIC_V1 || magic == RecordLayout.MAGIC_V2)
+                && RecordLayout.isMessage(magic)
                 && map.getLong(position + RecordLayout.PHYSICAL_OFFSET) == physicalOffset
                 && (map.getLong(position + RecordLayout.QUEUE_OFFSET) == queueOffset
                         || endsInBatch

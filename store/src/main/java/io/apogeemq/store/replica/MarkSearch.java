@@ -77,7 +77,7 @@ final class MarkSearch {
             return false;
         }
         int magic = file.buffer().getInt(at + RecordLayout.MAGIC);
-        return (magic == RecordLayout.MAGIC_V1 || magic == RecordLayout.MAGIC_V2)
+        return RecordLayout.isMessage(magic)
                 && probe.inspect(file, file.firstOffset() + at, logEnd) == RecordCheck.VALID;
     }
 
