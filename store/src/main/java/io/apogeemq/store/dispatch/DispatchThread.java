@@ -23,8 +23,7 @@ import org.slf4j.LoggerFactory;
  * Dispatches new records up to the confirmed offset, so that consumers never see a message that a
  * crash could lose. Recent records come from {@link RecentAppends}, others are read from the log.
  *
- * <p>It sleeps until woken. Under heavy traffic it dozes for half a millisecond between its turns instead:
- * a wake-up costs as much as the dispatch of a hundred records.
+ * <p>It sleeps until woken; under steady traffic it {@link Dozes} instead.
  *
  * <p>Threads: runs on the thread {@code dispatch}; {@link #wake} comes from any.
  *
@@ -35,8 +34,6 @@ public final class DispatchThread implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DispatchThread.class);
     private static final int RECORDS_PER_TURN = 4096;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final int HEAVY_RECORDS_PER_MILLI = 64;
-    private static final long DOZE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
     private final CommitLog commitLog;
     private final RecentAppends recent;
@@ -50,6 +47,7 @@ public final class DispatchThread implements AutoCloseable {
     private final Optional<CatchUp> catchUp;
     private final Loop thread;
     private final LongAdder records = new LongAdder();
+    private final Dozes dozes = new Dozes();
 
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
@@ -57,7 +55,6 @@ public final class DispatchThread implements AutoCloseable {
     private volatile long lastStoreTimestamp; // written by: dispatch
     private volatile String trouble = ""; // written by: dispatch
     private boolean failing; // confined to the dispatch thread
-    private int recordsOfLastMilli; // those with lastStoreTimestamp, roughly; the same
     private MappedFile file; // the one read last, null before; confined to the dispatch thread
 
     /**
@@ -133,18 +130,19 @@ public final class DispatchThread implements AutoCloseable {
         long from = dispatched.value();
         long limit = end();
         if (from >= limit) {
+            dozes.follows(0, false);
             return untilCaughtUp;
         }
         try {
-            walk(from, limit);
+            int count = walk(from, limit);
             if (failing) {
                 failing = false;
                 trouble = "";
                 log.info("queue files can be written again physicalOffset={}", dispatched.value());
             }
             boolean hasMore = dispatched.value() < limit || untilCaughtUp == 0;
-            if (recordsOfLastMilli >= HEAVY_RECORDS_PER_MILLI && !hasMore && !closing) {
-                thread.doze(DOZE_NANOS);
+            if (dozes.follows(count, hasMore) && !closing) {
+                thread.doze(Dozes.NANOS);
             }
             return dispatched.value() > from ? 0 : untilCaughtUp;
         } catch (IOException e) {
@@ -161,8 +159,12 @@ public final class DispatchThread implements AutoCloseable {
         }
     }
 
-    /** @param limit may lie within a record: RocketMQ's slaves confirm bytes */
-    private void walk(long from, long limit) throws IOException {
+    /**
+     * Returns the number of records.
+     *
+     * @param limit may lie within a record: RocketMQ's slaves confirm bytes
+     */
+    private int walk(long from, long limit) throws IOException {
         long written = commitLog.writtenOffset();
         long at = from;
         int count = 0;
@@ -205,10 +207,10 @@ public final class DispatchThread implements AutoCloseable {
             }
         } finally {
             records.add(count);
-            recordsOfLastMilli = count + (newest == lastStoreTimestamp ? recordsOfLastMilli : 0);
             lastStoreTimestamp = newest;
             dispatched.advance(at);
         }
+        return count;
     }
 
     /** Reads the record at an offset with the dispatcher's scanner. */
