@@ -3,6 +3,7 @@ package io.apogeemq.broker.flow;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.command.Unpacker;
 import io.apogeemq.remoting.server.KeptRequest;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
@@ -87,6 +88,7 @@ final class SendLane {
     // Two queues, so that sends expire in time behind one-way sends, which never do.
     private final ArrayDeque<Send> answered = new ArrayDeque<>();
     private final ArrayDeque<Send> oneways = new ArrayDeque<>();
+    private final Unpacker unpacker = new Unpacker();
     private final Runnable roomWaiter = this::onRoom;
     private final Refusal overload;
     private final Refusal timeout;
@@ -330,7 +332,7 @@ final class SendLane {
     }
 
     private void store(Send send) {
-        remove(send).process(shared.sends());
+        remove(send).process(shared.sends(), unpacker);
     }
 
     /** Removes the first send of either queue. */

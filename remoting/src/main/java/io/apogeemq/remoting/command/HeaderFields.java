@@ -186,7 +186,7 @@ public final class HeaderFields implements CommandHeader {
         return dataLength + Integer.BYTES * (2 + 4 * size());
     }
 
-    /** Writes the header's bytes and the positions of its fields, for {@link #unpack} in this process. */
+    /** Writes the header's bytes and the positions of its fields, for an {@link Unpacker} in this process. */
     void pack(ByteBuf out) {
         out.writeInt(dataLength)
                 .writeBytes(data, 0, dataLength)
@@ -195,20 +195,6 @@ public final class HeaderFields implements CommandHeader {
             out.writeInt(table.nameOffset(i)).writeInt(table.nameLength(i));
             out.writeInt(table.valueOffset(i)).writeInt(table.valueLength(i));
         }
-    }
-
-    static HeaderFields unpack(ByteBuf in) {
-        byte[] data = new byte[in.readInt()];
-        in.readBytes(data);
-        HeaderFields fields = new HeaderFields(data, new FieldTable());
-        int count = in.readInt();
-        if (count >= 0) {
-            fields.markPresent();
-        }
-        for (int i = 0; i < count; i++) {
-            fields.add(in.readInt(), in.readInt(), in.readInt(), in.readInt());
-        }
-        return fields;
     }
 
     @Override

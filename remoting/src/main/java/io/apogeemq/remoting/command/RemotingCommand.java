@@ -259,8 +259,8 @@ public final class RemotingCommand {
     }
 
     /** The command that was {@link #pack}ed. It takes the buffer over, and must be {@link #release}d. */
-    public RemotingCommand unpack() {
-        HeaderFields fields = HeaderFields.unpack(body);
+    public RemotingCommand unpack(Unpacker unpacker) {
+        HeaderFields fields = unpacker.read(body);
         return new RemotingCommand(
                 code, flag, version, language, opaque, remark, fields, body.slice(), encoding);
     }

@@ -1,6 +1,7 @@
 package io.apogeemq.remoting.server;
 
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.command.Unpacker;
 import io.netty.util.internal.PlatformDependent;
 
 /**
@@ -39,9 +40,9 @@ public final class KeptRequest {
     }
 
     /** Processes it now; an exception becomes the answer, as for any request. */
-    public void process(RequestProcessor processor) {
+    public void process(RequestProcessor processor, Unpacker unpacker) {
         try {
-            RequestDispatcher.run(processor, packed.unpack(), reply);
+            RequestDispatcher.run(processor, packed.unpack(unpacker), reply);
         } finally {
             packed.release();
         }

@@ -15,6 +15,8 @@ import net.jqwik.api.Provide;
 
 /** Headers survive both encodings. */
 class HeaderCodecTest {
+    private final Unpacker unpacker = new Unpacker(); // for all tries of a property
+
     @Property
     void textFieldsSurviveBothEncodings(
             @ForAll("fields") Map<String, String> fields,
@@ -70,7 +72,7 @@ class HeaderCodecTest {
         command.answer(3, encoding);
         RemotingCommand packed = throughTheWire(command).pack();
 
-        RemotingCommand read = packed.unpack();
+        RemotingCommand read = packed.unpack(unpacker);
 
         Map<String, String> readFields = new LinkedHashMap<>();
         read.fields().forEach(readFields::put);
