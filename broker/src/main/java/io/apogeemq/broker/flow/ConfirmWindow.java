@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 
 /**
  * How much of the log may wait for its flush or for the slaves: enough to keep them busy, and no
- * more, since every topic waits behind it. That is what they confirm in eight round trips.
+ * more, since every topic waits behind it. That is what they confirm in seven round trips.
  *
  * <p>The rate is measured whenever half the window is used. A full window hides the time of a round
  * trip, so it is narrowed for a moment every ten seconds, as in TCP's BBR.
@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * <p>Threads: safe for any thread. One measurement runs at a time, and only its end changes the sizes.
  */
 final class ConfirmWindow {
-    static final long MIN_BYTES = 1 << 20;
+    static final long MIN_BYTES = 512 << 10;
     private static final long FIRST_BYTES = 8 << 20;
 
     /** With 2 s of waiting, it leaves a margin within the 3 s that clients allow. */
@@ -24,7 +24,7 @@ final class ConfirmWindow {
     /** Less would let a pause of the machine close the window of a fast disk. */
     private static final long MIN_CONFIRM_NANOS = 50_000_000;
 
-    private static final int ROUND_TRIPS = 8;
+    private static final int ROUND_TRIPS = 7;
     private static final long PROBE_INTERVAL_NANOS = 10_000_000_000L;
     private static final int PROBE_NARROWING = 8;
 
