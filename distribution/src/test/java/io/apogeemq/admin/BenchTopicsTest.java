@@ -5,7 +5,9 @@ import static io.apogeemq.admin.CommandLineRun.json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.e2e.Dispatch;
+import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.server.StandaloneServer;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,6 +59,19 @@ class BenchTopicsTest {
         for (String topic : topics("Kept")) {
             assertDone(run("queryMsgByOffset -b broker-a -o 0 -i 0 -t " + topic));
             assertDone(run("queryMsgByOffset -b broker-a -o 0 -i 1 -t " + topic));
+        }
+    }
+
+    @Test
+    void takesNoQueuesFromAnExistingTopic() {
+        assertDone(run("updateTopic -c DefaultCluster -t Wide -r 16 -w 1"));
+
+        CommandLineRun run = run("bench --load drain -t Wide -q 2 --messages 32 --warmUp 0");
+
+        assertEquals(0, run.exitCode(), run::toString);
+        try (AdminClient admin = AdminClient.connect(server.nameServerAddress())) {
+            QueueData queues = admin.topics().route("Wide").queueDatas().get(0);
+            assertEquals(List.of(16, 2), List.of(queues.readQueueNums(), queues.writeQueueNums()));
         }
     }
 

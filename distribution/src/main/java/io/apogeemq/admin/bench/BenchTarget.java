@@ -15,6 +15,9 @@ import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.protocol.offset.GetMaxOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.OffsetResponseHeader;
 import io.apogeemq.remoting.protocol.route.BrokerData;
+import io.apogeemq.remoting.protocol.route.GetRouteInfoRequestHeader;
+import io.apogeemq.remoting.protocol.route.QueueData;
+import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.protocol.topic.CreateTopicRequestHeader;
 import io.apogeemq.remoting.protocol.topic.DeleteTopicRequestHeader;
 import io.apogeemq.remoting.protocol.topic.TopicConfigList;
@@ -24,6 +27,7 @@ import io.apogeemq.remoting.transport.EventLoops;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 
@@ -39,7 +43,10 @@ final class BenchTarget implements AutoCloseable {
     private final BenchOptions options;
     private final EventLoops loops = new EventLoops("bench-admin", 1, EventLoops.Transport.AUTO);
     private final Caller client;
-    private final String address;
+    private final Master master;
+
+    /** @param nameServer one that knows it */
+    private record Master(String brokerName, String address, String nameServer) {}
 
     BenchTarget(BenchOptions options) {
         this.options = options;
@@ -51,7 +58,7 @@ final class BenchTarget implements AutoCloseable {
                                 ConnectionListener.NONE)
                         .signingWith(options.credentials());
         try {
-            this.address = findMaster();
+            this.master = findMaster();
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -59,11 +66,12 @@ final class BenchTarget implements AutoCloseable {
     }
 
     InetSocketAddress broker() {
-        int colon = address.lastIndexOf(':');
-        return new InetSocketAddress(address.substring(0, colon), port());
+        String address = master.address();
+        return new InetSocketAddress(address.substring(0, address.lastIndexOf(':')), port());
     }
 
     int port() {
+        String address = master.address();
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 
@@ -73,7 +81,7 @@ final class BenchTarget implements AutoCloseable {
         for (int queue = 0; queue < offsets.length; queue++) {
             RemotingCommand response =
                     call(
-                            address,
+                            master.address(),
                             RequestCode.GET_MAX_OFFSET,
                             new GetMaxOffsetRequestHeader(options.topic(), queue, true));
             offsets[queue] = OffsetResponseHeader.read(response.fields()).offset();
@@ -85,13 +93,13 @@ final class BenchTarget implements AutoCloseable {
     /** The number of log fsyncs, if the broker reports it. */
     OptionalLong forces() {
         RemotingCommand response =
-                call(address, RequestCode.GET_BROKER_RUNTIME_INFO, CommandHeader.EMPTY);
+                call(master.address(), RequestCode.GET_BROKER_RUNTIME_INFO, CommandHeader.EMPTY);
         String forces = KvTable.fromJson(response.bodyBytes()).table().get("apogee.forces");
         response.release();
         return forces == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(forces));
     }
 
-    private String findMaster() {
+    private Master findMaster() {
         for (String nameServer : options.nameServers().split(";")) {
             RemotingCommand response =
                     call(
@@ -101,9 +109,9 @@ final class BenchTarget implements AutoCloseable {
             ClusterInfo cluster = ClusterInfo.fromJson(response.bodyBytes());
             response.release();
             for (BrokerData broker : cluster.brokerAddrTable().values()) {
-                String master = broker.brokerAddrs().get(BrokerData.MASTER_ID);
-                if (master != null) {
-                    return master;
+                Optional<String> address = broker.masterAddress();
+                if (address.isPresent()) {
+                    return new Master(broker.brokerName(), address.get(), nameServer.trim());
                 }
             }
         }
@@ -114,17 +122,55 @@ final class BenchTarget implements AutoCloseable {
                         + options.nameServers());
     }
 
+    /** Creates a topic, or adds the queues that it lacks. Taking some away would hide their messages. */
+    void provideTopic(String topic) {
+        int wanted = options.queues();
+        QueueData had =
+                queuesOf(topic).orElse(new QueueData(master.brokerName(), 0, 0, READ_AND_WRITE, 0));
+        if (had.readQueueNums() < wanted || had.writeQueueNums() < wanted) {
+            updateTopic(
+                    topic,
+                    Math.max(wanted, had.readQueueNums()),
+                    Math.max(wanted, had.writeQueueNums()),
+                    had.perm());
+        }
+    }
+
+    private Optional<QueueData> queuesOf(String topic) {
+        RemotingCommand response =
+                exchange(
+                        master.nameServer(),
+                        RemotingCommand.request(
+                                RequestCode.GET_ROUTEINFO_BY_TOPIC,
+                                new GetRouteInfoRequestHeader(topic, true, "", false)));
+        try {
+            if (response.code() == ResponseCode.TOPIC_NOT_EXIST) {
+                return Optional.empty();
+            }
+            requireSuccess(master.nameServer(), RequestCode.GET_ROUTEINFO_BY_TOPIC, response);
+            return TopicRouteData.fromJson(response.bodyBytes()).queueDatas().stream()
+                    .filter(queues -> queues.brokerName().equals(master.brokerName()))
+                    .findFirst();
+        } finally {
+            response.release();
+        }
+    }
+
     /** Creates a topic as {@code updateTopic} does. */
     void createTopic(String topic) {
+        updateTopic(topic, options.queues(), options.queues(), READ_AND_WRITE);
+    }
+
+    private void updateTopic(String topic, int readQueues, int writeQueues, int perm) {
         call(
-                        address,
+                        master.address(),
                         RequestCode.UPDATE_AND_CREATE_TOPIC,
                         new CreateTopicRequestHeader(
                                 topic,
                                 "TBW102",
-                                options.queues(),
-                                options.queues(),
-                                READ_AND_WRITE,
+                                readQueues,
+                                writeQueues,
+                                perm,
                                 "SINGLE_TAG",
                                 0,
                                 false,
@@ -143,7 +189,7 @@ final class BenchTarget implements AutoCloseable {
                                 .toList());
         RemotingCommand response =
                 exchange(
-                        address,
+                        master.address(),
                         RemotingCommand.request(
                                 RequestCode.UPDATE_AND_CREATE_TOPIC_LIST,
                                 CommandHeader.EMPTY,
@@ -155,7 +201,10 @@ final class BenchTarget implements AutoCloseable {
 
     /** Deletes a topic as {@code deleteTopic} does. */
     void deleteTopic(String topic) {
-        call(address, RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicRequestHeader(topic))
+        call(
+                        master.address(),
+                        RequestCode.DELETE_TOPIC_IN_BROKER,
+                        new DeleteTopicRequestHeader(topic))
                 .release();
         for (String nameServer : options.nameServers().split(";")) {
             call(
@@ -178,9 +227,17 @@ final class BenchTarget implements AutoCloseable {
 
     private RemotingCommand call(String server, int code, CommandHeader header) {
         RemotingCommand response = exchange(server, RemotingCommand.request(code, header));
-        if (response.code() != ResponseCode.SUCCESS) {
-            String remark = response.remark();
+        try {
+            requireSuccess(server, code, response);
+        } catch (CommandFailed e) {
             response.release();
+            throw e;
+        }
+        return response;
+    }
+
+    private static void requireSuccess(String server, int code, RemotingCommand response) {
+        if (response.code() != ResponseCode.SUCCESS) {
             throw new CommandFailed(
                     "request "
                             + code
@@ -189,9 +246,8 @@ final class BenchTarget implements AutoCloseable {
                             + "' was refused ("
                             + ResponseCode.nameOf(response.code())
                             + "): "
-                            + remark);
+                            + response.remark());
         }
-        return response;
     }
 
     @Override

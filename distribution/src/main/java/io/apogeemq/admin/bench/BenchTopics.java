@@ -60,7 +60,10 @@ final class BenchTopics implements AutoCloseable {
 
     /** Creates all, in lists where the broker takes them: RocketMQ needs minutes otherwise. */
     void createAll() {
-        boolean takesLists = !isSingle();
+        if (isSingle()) {
+            target.provideTopic(names.get(created++));
+        }
+        boolean takesLists = true;
         while (!areCreated()) {
             if (takesLists) {
                 int from = created;
