@@ -8,6 +8,7 @@ port=30911
 running=
 export LC_NUMERIC=C    # awk and sort read and write decimal points
 unset APOGEE_STATE_DIR # the scripts look for data in $install
+. distribution/bin/memory-cgroup.sh
 
 stop_all() {
     for pid in $running; do kill "$pid" 2>/dev/null || true; done
@@ -16,16 +17,28 @@ stop_all() {
     done
     running=
 }
-trap 'stop_all; rm -rf "$work"' EXIT
+trap 'stop_all; rm -rf "$work"; remove_cgroup' EXIT
 trap 'exit 130' INT TERM
 
-# Fills the page cache, as on a machine that has run for a while. On a fresh virtual machine, the first access
-# to each page costs a fault on the host: 6 microseconds here, ten times as much as otherwise, for any broker.
-# Such a machine may hand freed pages back, so call this again after deleting a store. It fills only what is free.
-fill_page_cache() {
-    hole=$(mktemp "$work/fill.XXXXXX") # a new one: pages that are read twice would stay, at the expense of the store
-    truncate -s "$(awk '/MemTotal/ {left = $2 / 10} /MemFree/ {printf "%.0fK", ($2 > left ? $2 - left : 0)}' /proc/meminfo)" "$hole"
-    cat "$hole" >/dev/null
+# In a virtual machine, the first access to a free page may cost a fault on the host: ten times the usual price, for any
+# broker. The host also takes back what has been free for seconds. So loads that write run in 1 GiB of page cache, where each new
+# page replaces an old one, as on a machine that has run for a while. Call this once, before the servers start.
+recycle_pages() {
+    if create_cgroup 2>/dev/null; then
+        enter_cgroup
+    else
+        echo "Without the right to create a memory cgroup, the figures include the cost of fresh pages." >&2
+        remove_cgroup
+    fi
+}
+
+writing() { with_page_cache 1024 "$@"; } # command...
+
+thread_times() { # prints id, nanoseconds of CPU time and name of each thread of the broker
+    for thread in "/proc/$broker/task"/*; do
+        { read -r name <"$thread/comm" && read -r nanos _ <"$thread/schedstat"; } 2>/dev/null || continue
+        echo "${thread##*/} $nanos $name"
+    done
 }
 
 await_line() { # file
@@ -118,7 +131,11 @@ load() { # row, bench options...
     row=$1
     shift
     rm -f "$work/result.$row"
-    if ! "$install/bin/mqadmin" bench -n 127.0.0.1:$ns_port --json "$work/result.$row" "$@" >"$work/bench.$row" 2>&1 \
+    case " $* " in
+        *" drain "*) run_as='command' ;; # its backlog has to stay in the page cache
+        *) run_as=writing ;;
+    esac
+    if ! $run_as "$install/bin/mqadmin" bench -n 127.0.0.1:$ns_port --json "$work/result.$row" "$@" >"$work/bench.$row" 2>&1 \
         && ! was_only_busy "$row"; then
         echo "  $row FAILED: $(tail -n 1 "$work/bench.$row")" | tee -a "$work/failed" >&2
         return 0

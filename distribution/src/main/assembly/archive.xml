@@ -18,6 +18,7 @@
                 <exclude>check-*</exclude>
                 <exclude>compare-*</exclude>
                 <exclude>measure.sh</exclude>
+                <exclude>memory-cgroup.sh</exclude>
                 <exclude>measure-*</exclude>
             </excludes>
         </fileSet>
