@@ -64,6 +64,7 @@ public final class ApacheBroker implements AutoCloseable {
                         QuickJvm.command(
                                 heap,
                                 "-XX:MaxDirectMemorySize=256m",
+                                "-Dtls.server.mode=disabled", // making a key doubles the start
                                 "-Duser.home=" + folder.resolve("home"),
                                 "-cp",
                                 Peer.ROCKETMQ_5.serverClassPath(),
