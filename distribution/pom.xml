@@ -16,7 +16,7 @@
 
     <properties>
         <!-- This module is built alone, and most of its tests wait. -->
-        <test.forks>5</test.forks>
+        <test.forks>6</test.forks>
         <!-- The long tests, in the packages simulation and below e2e, come first. -->
         <test.order>reversealphabetical</test.order>
         <!-- How many queues ManyQueuesIT fills. -->

@@ -21,6 +21,9 @@ class MistakesTest {
      */
     private static final Map<Mistake, Long> HINTS =
             Map.of(
+                    Mistake.REPORTS_WHAT_IS_NOT_FLUSHED, 12L,
+                    Mistake.TRUNCATES_BELOW_WHAT_IT_HAS_SHOWN, 21L,
+                    Mistake.IGNORES_ITS_EXPIRED_LEASE, 23L,
                     Mistake.APPENDS_AFTER_A_POWER_CUT_WITHOUT_FETCHING, 215L,
                     Mistake.KEEPS_RECORDS_BEHIND_A_HOLE, 284L,
                     Mistake.TRUNCATES_WHAT_WAS_CONFIRMED, 122L,

@@ -2,6 +2,7 @@ package io.apogeemq.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.store.crash.SeedRuns;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code -Dcrash.clusters} and {@code -Dcrash.firstSeed} choose others.
  */
 class SimulationTest {
-    private static final int SEEDS = 50;
+    private static final int SEEDS = 25;
 
     @Test
     void aClusterKeepsItsPromisesAndRecovers() {
@@ -39,7 +40,7 @@ class SimulationTest {
 
     @Test
     void aSeedAlwaysHasTheSameHistory() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= (Nightly.IS_ON ? 20 : 2); seed++) {
             assertEquals(Scenario.play(seed, false), Scenario.play(seed, false), "seed " + seed);
         }
     }

@@ -12,6 +12,7 @@ import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OurClients;
 import io.apogeemq.e2e.OurServers;
 import io.apogeemq.e2e.Received;
@@ -40,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * matter of the store's own crash tests.
  */
 class KillNineIT {
-    private static final int KILLS = 3;
+    private static final int KILLS = Nightly.IS_ON ? 10 : 2;
     private static final int SENDERS = 4;
     private static final int QUEUES = 4;
     private static final int MESSAGES_BETWEEN_KILLS = 200;

@@ -18,6 +18,7 @@ import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.OurClients;
 import io.apogeemq.e2e.OurServers;
@@ -88,7 +89,7 @@ class IdempotentConsumerIT {
 
     @Test
     void booksEachPaymentOnceThroughKills() throws Exception {
-        payThroughKills("h2", database, h2Url(), 4);
+        payThroughKills("h2", database, h2Url(), Nightly.IS_ON ? 10 : 2);
     }
 
     @Test

@@ -123,7 +123,7 @@ class ApacheReplicationIT {
                         "brokerClusterName",
                         "Cluster",
                         "timerFlushIntervalMs",
-                        "1000",
+                        "3000",
                         "mappedFileSizeCommitLog",
                         Integer.toString(BrokerGroup.LOG_FILE_BYTES)));
     }

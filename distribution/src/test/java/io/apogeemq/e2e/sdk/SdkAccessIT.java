@@ -17,6 +17,7 @@ import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.ServerProcess;
 import io.apogeemq.e2e.sdk.SdkProcess.Play;
 import io.apogeemq.remoting.server.TestPorts;
@@ -56,9 +57,10 @@ class SdkAccessIT {
     @BeforeAll
     static void start() {
         sdks =
-                List.of(
-                        new SdkProcess(SdkProcess.NEWEST, FOLDER),
-                        new SdkProcess(SdkProcess.OLD, FOLDER));
+                Stream.of(SdkProcess.NEWEST, SdkProcess.OLD)
+                        .limit(Nightly.IS_ON ? 2 : 1)
+                        .map(release -> new SdkProcess(release, FOLDER))
+                        .toList();
         SERVERS.add(
                 ServerProcess.namesrv(Install.shared(), FOLDER.resolve("namesrv"), JAVA_OPTIONS));
         nameServers = SERVERS.get(0).address();

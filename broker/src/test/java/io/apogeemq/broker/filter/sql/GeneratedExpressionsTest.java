@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Random expressions on random messages; {@code -Dsql.seed} repeats a run. */
 class GeneratedExpressionsTest {
-    private static final int EXPRESSIONS = 20_000;
+    private static final int EXPRESSIONS = Boolean.getBoolean("nightly") ? 200_000 : 5_000;
     private static final int MESSAGES = 20;
 
     private final long seed = Long.getLong("sql.seed", System.nanoTime());

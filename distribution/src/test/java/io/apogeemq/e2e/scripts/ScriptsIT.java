@@ -1,4 +1,4 @@
-package io.apogeemq.e2e;
+package io.apogeemq.e2e.scripts;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.console.Http;
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.remoting.server.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;

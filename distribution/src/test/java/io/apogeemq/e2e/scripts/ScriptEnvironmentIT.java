@@ -1,8 +1,11 @@
-package io.apogeemq.e2e;
+package io.apogeemq.e2e.scripts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.remoting.server.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;

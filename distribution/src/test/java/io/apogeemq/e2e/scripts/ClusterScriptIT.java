@@ -1,9 +1,12 @@
-package io.apogeemq.e2e;
+package io.apogeemq.e2e.scripts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.OsProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
