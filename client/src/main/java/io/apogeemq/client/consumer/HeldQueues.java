@@ -232,8 +232,13 @@ final class HeldQueues {
         table.values().forEach(HeldQueue::retire);
     }
 
-    /** After {@link #retireAll}: stores offsets and releases all queues without waiting. */
+    /** After {@link #retireAll}: stores offsets and releases all queues, within a second. */
     void leaveAll() {
+        CompletableFuture<Void> prepared;
+        synchronized (storeLock) {
+            prepared = offsets.prepareLastStore(progress());
+        }
+        prepared.join();
         table.values().forEach(this::leave);
     }
 

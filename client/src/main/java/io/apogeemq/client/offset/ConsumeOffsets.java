@@ -23,6 +23,14 @@ public interface ConsumeOffsets {
      */
     void store(Map<MessageQueue, Long> offsets);
 
+    /**
+     * Call before the last {@link #store}, which nothing repeats, and wait for the result. That comes
+     * within a second, and is never a failure.
+     */
+    default CompletableFuture<Void> prepareLastStore(Map<MessageQueue, Long> offsets) {
+        return CompletableFuture.completedFuture(null);
+    }
+
     /** Forgets the last stored offset of a released queue, which other members may change now. */
     void forget(MessageQueue queue);
 }

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,6 +98,14 @@ public final class RemoteOffsets implements ConsumeOffsets {
         for (Map.Entry<MessageQueue, Long> entry : offsets.entrySet()) {
             store(entry.getKey(), entry.getValue());
         }
+    }
+
+    /** Sees to it that the last offset of a queue is not also its first, see {@link #commit(Map)}. */
+    @Override
+    public CompletableFuture<Void> prepareLastStore(Map<MessageQueue, Long> offsets) {
+        Map<MessageQueue, Long> first = new HashMap<>(offsets);
+        first.keySet().removeAll(lastSent.keySet());
+        return commitEach(first).orTimeout(1, TimeUnit.SECONDS).exceptionally(failure -> null);
     }
 
     @Override

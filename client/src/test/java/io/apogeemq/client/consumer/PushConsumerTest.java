@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -486,6 +487,24 @@ class PushConsumerTest {
         assertEquals(2L, broker.offset(Q0).orElseThrow());
         int lastCommit = broker.events.lastIndexOf("commit 0=2");
         assertTrue(lastCommit >= 0 && lastCommit < broker.events.indexOf("unregister"));
+    }
+
+    @Test
+    void closingRepeatsAFirstOffsetWhichApachesBrokerMayLose() {
+        broker.send(TOPIC, 0, 1);
+        broker.losesNextCommit.add(Q0);
+        MessageListener afterTheNextPull = // which would carry the progress otherwise
+                message -> {
+                    await().until(() -> broker.pulls.stream().anyMatch(it -> it.queueOffset() > 0));
+                    return collect(message);
+                };
+        PushConsumer consumer =
+                start(fromStart().timings(ConsumerTimings.DEFAULT).listener(afterTheNextPull));
+        await().until(() -> consumed.size() == 1);
+
+        consumer.close();
+
+        assertEquals(Optional.of(1L), broker.offset(Q0));
     }
 
     @Test
