@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
  * costs as much as the dispatch of a hundred records, and brings on those of the waiting pulls and
  * their consumers. A doze shares all of them among the records that it gathers.
  *
- * <p>So it dozes for as long as that gathers several, and tries one now and then otherwise. A client
- * that waits for each message before the next, as in request and reply, is hardly slowed.
+ * <p>So it dozes for as long as that gathers many, and tries one now and then otherwise. The price is
+ * up to a millisecond on the way to consumers, which a broker with little traffic does not pay.
  *
  * <p>Threads: confined to the dispatch thread.
  */
@@ -19,9 +19,9 @@ final class Dozes {
     static final int RECORDS_BETWEEN_TRIALS = 1000;
 
     /** A doze that gathers more adds to the credit, one that gathers fewer uses it up. */
-    private static final int BREAK_EVEN_RECORDS = 4;
+    private static final int BREAK_EVEN_RECORDS = 8;
 
-    private static final int MAX_CREDIT = 16;
+    private static final int MAX_CREDIT = 32;
 
     private boolean hasDozed;
     private int credit;

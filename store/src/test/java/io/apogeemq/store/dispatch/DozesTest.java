@@ -31,7 +31,7 @@ class DozesTest {
 
     @Test
     void keepsDozingUnderUnevenTraffic() {
-        var gathered = IntStream.iterate(8, last -> last % 9 + 1).iterator();
+        var gathered = IntStream.iterate(16, last -> (last + 7) % 17 + 1).iterator();
 
         assertEquals(TURNS - Dozes.RECORDS_BETWEEN_TRIALS + 1, play(TURNS, gathered::nextInt));
     }
