@@ -17,7 +17,15 @@ stop_all() {
     done
     running=
 }
-trap 'stop_all; rm -rf "$work"; remove_cgroup' EXIT
+
+finish() { # fails if a load has failed
+    stop_all
+    failures=$(cat "$work/failed" 2>/dev/null) || true
+    rm -rf "$work"
+    remove_cgroup
+    [ -z "$failures" ] || { echo "$failures" >&2; exit 1; }
+}
+trap finish EXIT
 trap 'exit 130' INT TERM
 
 # In a virtual machine, the first access to a free page may cost a fault on the host: ten times the usual price, for any

@@ -32,7 +32,7 @@ create_cgroup() {
 remove_cgroup() {
     [ -d "$cgroup" ] || return 0
     ! grep -qx $$ "$cgroup/cgroup.procs" || leave_cgroup
-    rmdir "$cgroup"
+    rmdir "$cgroup" 2>/dev/null || { sleep 2 && rmdir "$cgroup"; } # a last process may be ending
 }
 
 limit_cgroup() { echo $(($1 << 20)) >"$cgroup/$cgroup_limit"; } # MiB
