@@ -131,8 +131,7 @@ final class BenchTarget implements AutoCloseable {
             updateTopic(
                     topic,
                     Math.max(wanted, had.readQueueNums()),
-                    Math.max(wanted, had.writeQueueNums()),
-                    had.perm());
+                    Math.max(wanted, had.writeQueueNums()));
         }
     }
 
@@ -158,10 +157,10 @@ final class BenchTarget implements AutoCloseable {
 
     /** Creates a topic as {@code updateTopic} does. */
     void createTopic(String topic) {
-        updateTopic(topic, options.queues(), options.queues(), READ_AND_WRITE);
+        updateTopic(topic, options.queues(), options.queues());
     }
 
-    private void updateTopic(String topic, int readQueues, int writeQueues, int perm) {
+    private void updateTopic(String topic, int readQueues, int writeQueues) {
         call(
                         master.address(),
                         RequestCode.UPDATE_AND_CREATE_TOPIC,
@@ -170,7 +169,7 @@ final class BenchTarget implements AutoCloseable {
                                 "TBW102",
                                 readQueues,
                                 writeQueues,
-                                perm,
+                                READ_AND_WRITE,
                                 "SINGLE_TAG",
                                 0,
                                 false,
