@@ -14,6 +14,11 @@
     <name>ApogeeMQ common</name>
     <description>Vocabulary: messages, topics, groups, configuration reading, errors, watermarks</description>
 
+    <properties>
+        <!-- A second JVM would cost more than these tests. -->
+        <test.forks>1</test.forks>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>org.slf4j</groupId>

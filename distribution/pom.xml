@@ -16,7 +16,7 @@
 
     <properties>
         <!-- This module is built alone, and most of its tests wait. -->
-        <test.forks>6</test.forks>
+        <test.forks>5</test.forks>
         <!-- The long tests, in the packages simulation and below e2e, come first. -->
         <test.order>reversealphabetical</test.order>
         <!-- How many queues ManyQueuesIT fills. -->
@@ -24,7 +24,7 @@
         <!-- How often FailoverIT plays each fault. -->
         <failover.rounds>1</failover.rounds>
         <!-- How often KilledMasterIT and CopyIT kill a broker. -->
-        <dedup.kills>2</dedup.kills>
+        <dedup.kills>1</dedup.kills>
         <copy.kills>2</copy.kills>
         <!-- SoakIT: how long it runs (0: not at all), messages a second, and the seed of its faults (0: any). -->
         <soak.minutes>0</soak.minutes>

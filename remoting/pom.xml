@@ -16,6 +16,8 @@
 
     <properties>
         <bench.skip>false</bench.skip>
+        <!-- Remoting and store are built side by side. -->
+        <test.forks>2</test.forks>
     </properties>
 
     <dependencies>

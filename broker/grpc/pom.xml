@@ -15,6 +15,11 @@
     <name>ApogeeMQ gRPC gateway</name>
     <description>Turns the gRPC calls of RocketMQ 5's SDKs into remoting requests</description>
 
+    <properties>
+        <!-- A second JVM would cost more than these tests. -->
+        <test.forks>1</test.forks>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.apogeemq</groupId>

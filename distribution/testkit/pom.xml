@@ -15,6 +15,11 @@
     <name>ApogeeMQ test kit</name>
     <description>A NameServer and a Broker inside the tests of an application</description>
 
+    <properties>
+        <!-- A second JVM would cost more than these tests. -->
+        <test.forks>1</test.forks>
+    </properties>
+
     <dependencies>
         <!-- Bundled, hence optional: applications do not inherit them. -->
         <dependency>

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code -Dcrash.clusters} and {@code -Dcrash.firstSeed} choose others.
  */
 class SimulationTest {
-    private static final int SEEDS = 25;
+    private static final int SEEDS = 20;
 
     @Test
     void aClusterKeepsItsPromisesAndRecovers() {

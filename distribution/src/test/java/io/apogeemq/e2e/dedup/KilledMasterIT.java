@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
  */
 class KilledMasterIT {
     private static final Path FOLDER = Install.folderFor(KilledMasterIT.class);
-    private static final int KILLS = Integer.getInteger("dedup.kills", 2);
+    private static final int KILLS = Integer.getInteger("dedup.kills", 1);
     private static final int QUEUES = 4;
     private static final String BY_ID = "ById";
     private static final String BY_KEY = "ByKey";

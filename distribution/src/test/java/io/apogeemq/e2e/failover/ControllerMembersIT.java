@@ -9,6 +9,7 @@ import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.ServerProcess;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Controllers as real processes, added and removed with mqadmin. */
+@Nightly
 class ControllerMembersIT {
     private static final String JAVA_OPTIONS = "-XX:TieredStopAtLevel=1";
 

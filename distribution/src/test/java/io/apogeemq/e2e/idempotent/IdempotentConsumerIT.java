@@ -50,7 +50,7 @@ class IdempotentConsumerIT {
     private static final int PAYMENTS = 10_000;
     private static final int RESENT_EVERY = 20;
     private static final Path FOLDER = Install.folderFor(IdempotentConsumerIT.class);
-    private static final Duration POLL = Duration.ofMillis(10);
+    private static final Duration POLL = Duration.ofMillis(50);
 
     private static OurServers servers;
     private static Server h2;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.e2e.ApacheBroker;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.Peer;
 import io.apogeemq.e2e.PeerProcess;
@@ -18,6 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Apache's broker writes all its keys into its file when one changes. Ours starts with that file. */
+@Nightly
 class ApacheConfigFileIT {
     private static final Path FOLDER = Install.folderFor(ApacheConfigFileIT.class);
 

@@ -5,6 +5,7 @@ import io.apogeemq.e2e.ApacheBroker;
 import io.apogeemq.e2e.ApacheTools;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.ServerProcess;
 import io.apogeemq.remoting.server.TestPorts;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Apache's brokers in controller mode, and its mqadmin, with our controller inside our name server. */
+@Nightly
 class ControllerIT {
     private static final Path FOLDER = Install.folderFor(ControllerIT.class);
     private static final String CONTROLLER = "127.0.0.1:" + TestPorts.next();

@@ -8,6 +8,7 @@ import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.OurClients;
 import io.apogeemq.e2e.Programs;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** A real Prometheus scrapes a NameServer, a controller, a master and its slave under traffic. */
+@Nightly
 class PrometheusIT {
     private static final Path FOLDER = Install.folderFor(PrometheusIT.class);
     private static final String PORT_KEY = "metricsPromExporterPort";

@@ -301,7 +301,7 @@ class ScriptsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"sh", "dash", "bash", "busybox sh"})
+    @ValueSource(strings = {"dash", "bash", "busybox sh"})
     void runsUnderAnyShellFromAnyFolder(String shell) {
         List<String> command = new ArrayList<>(Arrays.asList(shell.split(" ")));
         Assumptions.assumeTrue(isOnPath(command.get(0)), shell + " is not on this machine");

@@ -27,8 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * RocketMQ's Java SDK works with two masters through one gateway. Each scenario is played by the oldest
- * supported release and the newest at once, with a topic and a group of one name for each.
+ * RocketMQ's Java SDK works with two masters through one gateway. At night the oldest supported
+ * release plays each scenario beside the newest, with a topic and a group of one name for each.
  */
 class JavaSdkIT {
     private static final Path FOLDER = Install.folderFor(JavaSdkIT.class);
@@ -41,10 +41,7 @@ class JavaSdkIT {
 
     @BeforeAll
     static void start() {
-        sdks =
-                List.of(
-                        new SdkProcess(SdkProcess.NEWEST, FOLDER),
-                        new SdkProcess(SdkProcess.OLD, FOLDER));
+        sdks = SdkProcess.OF_THIS_BUILD.stream().map(it -> new SdkProcess(it, FOLDER)).toList();
         cluster = new GatewayCluster(FOLDER);
     }
 

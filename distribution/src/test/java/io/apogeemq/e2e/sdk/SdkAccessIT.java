@@ -17,7 +17,6 @@ import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
-import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.ServerProcess;
 import io.apogeemq.e2e.sdk.SdkProcess.Play;
 import io.apogeemq.remoting.server.TestPorts;
@@ -56,11 +55,7 @@ class SdkAccessIT {
 
     @BeforeAll
     static void start() {
-        sdks =
-                Stream.of(SdkProcess.NEWEST, SdkProcess.OLD)
-                        .limit(Nightly.IS_ON ? 2 : 1)
-                        .map(release -> new SdkProcess(release, FOLDER))
-                        .toList();
+        sdks = SdkProcess.OF_THIS_BUILD.stream().map(it -> new SdkProcess(it, FOLDER)).toList();
         SERVERS.add(
                 ServerProcess.namesrv(Install.shared(), FOLDER.resolve("namesrv"), JAVA_OPTIONS));
         nameServers = SERVERS.get(0).address();

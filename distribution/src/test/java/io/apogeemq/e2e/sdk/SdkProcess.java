@@ -1,6 +1,7 @@
 package io.apogeemq.e2e.sdk;
 
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.PeerProcess;
 import io.apogeemq.e2e.QuickJvm;
@@ -23,6 +24,10 @@ final class SdkProcess implements AutoCloseable {
     static final String NEWEST = "sdk";
 
     static final String OLD = "sdk-old";
+
+    /** The newest first. */
+    static final List<String> OF_THIS_BUILD =
+            Nightly.IS_ON ? List.of(NEWEST, OLD) : List.of(NEWEST);
 
     private final String release;
     private final OsProcess process;

@@ -33,7 +33,7 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * One store directory goes from our broker to Apache's and back while messages of every shape
@@ -66,8 +66,13 @@ class LiveMigrationIT {
         install = Install.shared();
     }
 
+    /** {@code TransactionMigrationIT} has clean stops in every build. */
+    static List<End> ends() {
+        return Nightly.IS_ON ? List.of(End.values()) : List.of(End.KILLED);
+    }
+
     @ParameterizedTest
-    @EnumSource(End.class)
+    @MethodSource("ends")
     void eachBrokerServesWhatTheOtherHasWritten(End end) throws Exception {
         assumeTrue(
                 Runtime.version().feature() < FIRST_JAVA_ON_WHICH_THE_PEER_CANNOT_RESTART,

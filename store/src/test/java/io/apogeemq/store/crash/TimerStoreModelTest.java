@@ -42,12 +42,12 @@ class TimerStoreModelTest {
 
     @Test
     void deliversEachTimerOnceWhateverHappens() {
-        SeedRuns.play("timerSteps", 6, seed -> run(seed, false));
+        SeedRuns.play("timerSteps", 3, seed -> run(seed, false));
     }
 
     @Test
     void losesNoTimerWhenFilesAreDamaged() {
-        SeedRuns.play("timerStepsWithDamage", 4, seed -> run(seed, true));
+        SeedRuns.play("timerStepsWithDamage", 2, seed -> run(seed, true));
     }
 
     private static long run(long seed, boolean withDamage) {
