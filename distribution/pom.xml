@@ -16,7 +16,9 @@
 
     <properties>
         <!-- This module is built alone, and most of its tests wait. -->
-        <test.forks>5</test.forks>
+        <test.forks>7</test.forks>
+        <!-- Each end-to-end test starts further processes. -->
+        <it.forks>5</it.forks>
         <!-- The long tests, in the packages simulation and below e2e, come first. -->
         <test.order>reversealphabetical</test.order>
         <!-- How many queues ManyQueuesIT fills. -->
@@ -405,7 +407,7 @@
                         </goals>
                         <configuration>
                             <argLine>${test.jvm.args}</argLine>
-                            <forkCount>${test.forks}</forkCount>
+                            <forkCount>${it.forks}</forkCount>
                             <runOrder>${test.order}</runOrder>
                             <trimStackTrace>false</trimStackTrace>
                             <redirectTestOutputToFile>true</redirectTestOutputToFile>

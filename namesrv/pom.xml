@@ -16,7 +16,7 @@
 
     <properties>
         <!-- The broker's build waits for this one. The tests of Raft are long, and mostly wait. -->
-        <test.forks>4</test.forks>
+        <test.forks>5</test.forks>
         <test.order>reversealphabetical</test.order>
     </properties>
 

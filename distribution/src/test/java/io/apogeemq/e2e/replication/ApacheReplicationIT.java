@@ -10,6 +10,7 @@ import io.apogeemq.client.producer.Producer;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.ApacheBroker;
 import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.Nightly;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A broker name moves from Apache's broker to ours and back with {@code mqadmin migrate}, while clients
- * send and consume. Each broker goes on where the other has ended.
+ * A broker name moves from Apache's broker to ours with {@code mqadmin migrate}, and at night back again,
+ * while clients send and consume. Each broker goes on where the other has ended.
  */
 class ApacheReplicationIT {
     private static final int FIRST_JAVA_ON_WHICH_THE_PEER_CANNOT_RESTART = 25;
@@ -61,6 +62,9 @@ class ApacheReplicationIT {
             live.awaitAll();
             assertGoesOn(traffic, sent);
             assertEquals(sent.size(), group.messages(ours, "Orders", 4), "none is delivered again");
+            if (!Nightly.IS_ON) {
+                return;
+            }
 
             apache.setRole("SLAVE", 1);
             apache.start();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** The frame, the overview, topics and brokers in a real browser. */
-class ConsoleJourneysTest {
+class UserJourneysTest {
     private static final String HOSTILE = "<img/src=x/onerror=alert(1)>\"'</td>";
 
     private static Browser browser;
