@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * PORT SECONDS read                reads the busy topic as fast as the broker allows
  * </pre>
  *
- * Phases alternate, so that a slow spell of the machine meets all of them. A figure is of all rounds.
+ * Phases alternate, so that a slow spell of the machine meets all of them. A rate is of all rounds.
  */
 public final class PeakLoad {
     /** For the compilers, and to fill what the broker buffers. */
