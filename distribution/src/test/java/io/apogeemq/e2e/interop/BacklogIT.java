@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 
 /** The commands for backlog, from Apache's mqadmin to our broker and from ours to Apache's. */
 class BacklogIT {
-    private static final Path FOLDER = Install.folderFor(BacklogIT.class);
-
     @Test
     void apachesToolSkipsAndClonesOnOurBroker() {
-        try (Servers servers = OurServers.start(Install.shared(), FOLDER, Map.of());
-                ApacheTools tools = new ApacheTools(FOLDER.resolve("tools"))) {
+        // Not a constant: OurClientOnApacheIT uses this class, and its JVM would empty the folder.
+        Path folder = Install.folderFor(BacklogIT.class);
+        try (Servers servers = OurServers.start(Install.shared(), folder, Map.of());
+                ApacheTools tools = new ApacheTools(folder.resolve("tools"))) {
             prepare(servers);
             // The tool finds a group's brokers by its retry topic, which the first member creates.
             done(servers, "updateTopic -c DefaultCluster -t %RETRY%first -r 1 -w 1");
