@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Dispatch;
-import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.server.StandaloneServer;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,15 +63,22 @@ class BenchTopicsTest {
     }
 
     @Test
-    void takesNoQueuesFromAnExistingTopic() {
-        assertDone(run("updateTopic -c DefaultCluster -t Wide -r 16 -w 1"));
+    void onlyAddsQueuesToAnExistingTopic() {
+        assertDone(run("updateTopic -c DefaultCluster -t Wide -r 16 -w 1 -o true -p 7"));
 
         CommandLineRun run = run("bench --load drain -t Wide -q 2 --messages 32 --warmUp 0");
 
         assertEquals(0, run.exitCode(), run::toString);
         try (AdminClient admin = AdminClient.connect(server.nameServerAddress())) {
-            QueueData queues = admin.topics().route("Wide").queueDatas().get(0);
-            assertEquals(List.of(16, 2), List.of(queues.readQueueNums(), queues.writeQueueNums()));
+            String broker = admin.cluster().master("broker-a").address();
+            TopicConfig topic = admin.cluster().contents(broker).topic("Wide").orElseThrow();
+            assertEquals(
+                    List.of(16, 2, 7, true),
+                    List.of(
+                            topic.readQueueNums(),
+                            topic.writeQueueNums(),
+                            topic.perm(),
+                            topic.order()));
         }
     }
 

@@ -3,6 +3,7 @@ package io.apogeemq.admin.bench;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.bench.BenchOptions.Load;
 import io.apogeemq.admin.bench.BenchReport.CpuSeconds;
+import io.apogeemq.client.admin.AdminClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -11,6 +12,7 @@ import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Runs a load: warms up, measures, reports.
@@ -36,12 +38,13 @@ final class Bench {
         this.warnings = warnings;
     }
 
-    BenchReport run() throws IOException {
+    /** @param cluster asked for unless the load needs no broker */
+    BenchReport run(Supplier<AdminClient> cluster) throws IOException {
         if (options.load() == Load.DISK) {
             return disk();
         }
-        try (BenchTarget target = new BenchTarget(options);
-                BenchTopics topics = new BenchTopics(options, target, warnings)) {
+        BenchTarget target = new BenchTarget(options, cluster.get());
+        try (BenchTopics topics = new BenchTopics(options, target, warnings)) {
             ProcessCpu broker =
                     options.brokerPid() > 0
                             ? ProcessCpu.of(options.brokerPid())

@@ -121,7 +121,7 @@ public final class BenchCommand {
         BenchOptions options = parse(call);
         BenchReport report;
         try {
-            report = new Bench(options, call::line, call::warn).run();
+            report = new Bench(options, call::line, call::warn).run(call::admin);
             if (call.arguments().has("json")) {
                 Files.write(Path.of(call.arguments().require("json")), report.toJson());
             }

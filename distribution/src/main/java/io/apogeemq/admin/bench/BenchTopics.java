@@ -1,7 +1,7 @@
 package io.apogeemq.admin.bench;
 
-import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.bench.BenchOptions.Load;
+import io.apogeemq.common.error.MqException;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -84,7 +84,7 @@ final class BenchTopics implements AutoCloseable {
         }
         try {
             names.subList(0, created).forEach(target::deleteTopic);
-        } catch (CommandFailed e) {
+        } catch (MqException e) {
             warnings.accept(
                     "topics '"
                             + prefix
