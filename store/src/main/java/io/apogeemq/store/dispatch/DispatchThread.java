@@ -130,7 +130,7 @@ public final class DispatchThread implements AutoCloseable {
         long from = dispatched.value();
         long limit = end();
         if (from >= limit) {
-            dozes.follows(0, false);
+            dozes.foundNothing();
             return untilCaughtUp;
         }
         try {

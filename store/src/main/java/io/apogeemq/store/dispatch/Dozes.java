@@ -27,8 +27,13 @@ final class Dozes {
     private int credit;
     private int recordsSinceDoze;
 
+    /** Call after a turn that has found nothing. A doze before it was in vain. */
+    void foundNothing() {
+        follows(0, false);
+    }
+
     /**
-     * Call after each turn.
+     * Call after each other turn.
      *
      * @param records how many it has dispatched
      * @param hasMore whether work is left
