@@ -76,7 +76,8 @@ class TlsPortsIT {
     void aServerLoadsTlsWhenItFirstSeesIt() throws IOException {
         Path state = FOLDER.resolve("default");
 
-        try (OsProcess server = standalone(state, "tls.server.mode=enforcing")) {
+        // A gateway would prepare TLS in the background.
+        try (OsProcess server = standalone(state, "tls.server.mode=enforcing", "--noGrpc")) {
             assertEquals("http", console(server).getScheme());
             assertStatus(200, get(JdkPeer.plain(metricsPort), "/healthz"));
             String classes = Files.readString(state.resolve("classes"));
@@ -102,10 +103,11 @@ class TlsPortsIT {
         }
     }
 
-    private OsProcess standalone(Path state, String conf) throws IOException {
+    private OsProcess standalone(Path state, String conf, String... options) throws IOException {
         Path file = Files.writeString(Files.createDirectories(state).resolve("broker.conf"), conf);
         List<String> command = new ArrayList<>();
         command.addAll(List.of("sh", Install.shared().script("mqstandalone").toString()));
+        command.addAll(List.of(options));
         command.addAll(List.of("-c", file.toString(), "-n", Integer.toString(namesrvPort)));
         command.addAll(List.of("--consolePort", "0", "listenPort=0", "brokerName=secured"));
         command.addAll(List.of("brokerIP1=127.0.0.1", "brokerIP2=127.0.0.1"));
