@@ -8,6 +8,8 @@ import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.BatchAppendRequest;
 import io.apogeemq.store.append.BatchOutcome;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
@@ -24,6 +26,9 @@ final class LockTimes {
     private static final int MESSAGES_PER_WRITE = 64; // what one read of a busy connection brings
     private static final int MESSAGES_PER_BATCH = 32;
     private static final int MOST_BEHIND_BYTES = 1 << 20;
+
+    /** CPU time, since this thread outruns the disk and would count its waits. */
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     private final MessageStore store;
     private final int requestsPerWrite;
@@ -72,9 +77,9 @@ final class LockTimes {
         long allNanos = 0;
         for (int i = 0; i < stageNanos.length; i++) {
             stageNanos[i] = nanosOf(stage) - nanosOf(encode);
-            long since = System.nanoTime();
+            long since = THREADS.getCurrentThreadCpuTime();
             store.publish();
-            allNanos += stageNanos[i] + System.nanoTime() - since;
+            allNanos += stageNanos[i] + THREADS.getCurrentThreadCpuTime() - since;
             store.dispatched().reach(store.offsets().max() - MOST_BEHIND_BYTES).join();
         }
         Arrays.sort(stageNanos);
@@ -84,13 +89,13 @@ final class LockTimes {
     }
 
     private long nanosOf(BooleanSupplier step) {
-        long since = System.nanoTime();
+        long since = THREADS.getCurrentThreadCpuTime();
         for (int i = 0; i < requestsPerWrite; i++) {
             if (!step.getAsBoolean()) {
                 throw new IllegalStateException("a message was refused: " + store.troubles());
             }
         }
-        return System.nanoTime() - since;
+        return THREADS.getCurrentThreadCpuTime() - since;
     }
 
     public static void main(String[] arguments) {
