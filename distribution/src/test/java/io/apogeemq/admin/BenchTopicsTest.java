@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Dispatch;
+import io.apogeemq.e2e.replication.BrokerGroup;
 import io.apogeemq.server.StandaloneServer;
 import java.nio.file.Path;
 import java.util.List;
@@ -79,6 +80,19 @@ class BenchTopicsTest {
                             topic.writeQueueNums(),
                             topic.perm(),
                             topic.order()));
+        }
+    }
+
+    @Test
+    void passesANameServerThatKnowsNoBroker() {
+        try (BrokerGroup empty = new BrokerGroup(home.resolve("empty"))) {
+            // Clients begin with a random one.
+            String nameServers = (empty.nameServers() + ";").repeat(3) + server.nameServerAddress();
+
+            CommandLineRun run =
+                    run("bench --load drain -t Passed --messages 32 --warmUp 0 -n " + nameServers);
+
+            assertEquals(0, run.exitCode(), run::toString);
         }
     }
 

@@ -177,10 +177,19 @@ public final class BrokerContents {
 
     /** Queue offset that the next message will get. */
     public long nextOffset(String topic, int queueId) {
+        return endOf(topic, queueId, false);
+    }
+
+    /** Queue offset behind the last message that consumers can read. */
+    public long maxOffset(String topic, int queueId) {
+        return endOf(topic, queueId, true);
+    }
+
+    private long endOf(String topic, int queueId, boolean committed) {
         return ask(
                         "end of a queue of '" + topic + "'",
                         RequestCode.GET_MAX_OFFSET,
-                        new GetMaxOffsetRequestHeader(topic, queueId, false))
+                        new GetMaxOffsetRequestHeader(topic, queueId, committed))
                 .fields()
                 .requireLong("offset");
     }

@@ -4,9 +4,7 @@ import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.client.admin.BrokerNode;
-import io.apogeemq.client.admin.TopicReader;
 import io.apogeemq.client.error.BrokerRefusedException;
-import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.route.QueueData;
@@ -30,16 +28,25 @@ final class BenchTarget {
     BenchTarget(BenchOptions options, AdminClient cluster) {
         this.options = options;
         this.admin = AdminClient.over(cluster.connections(), TIMEOUT);
-        List<BrokerNode> masters = admin.cluster().masters();
-        if (masters.isEmpty()) {
-            throw new CommandFailed(
-                    "no broker is registered at '"
-                            + options.nameServers()
-                            + "'; start one with bin/mqbroker -n "
-                            + options.nameServers());
-        }
-        this.master = masters.get(0);
+        this.master = findMaster();
         this.contents = admin.cluster().contents(master.address());
+    }
+
+    /** Asks each NameServer in turn: one that has just started knows no broker yet. */
+    private BrokerNode findMaster() {
+        for (String nameServer : admin.nameServers().addresses()) {
+            try (AdminClient one = AdminClient.connect(nameServer, options.credentials())) {
+                List<BrokerNode> masters = one.cluster().masters();
+                if (!masters.isEmpty()) {
+                    return masters.get(0);
+                }
+            }
+        }
+        throw new CommandFailed(
+                "no broker is registered at '"
+                        + options.nameServers()
+                        + "'; start one with bin/mqbroker -n "
+                        + options.nameServers());
     }
 
     InetSocketAddress broker() {
@@ -54,10 +61,8 @@ final class BenchTarget {
 
     /** The max offset of each queue. */
     long[] maxOffsets() {
-        TopicReader reader = admin.reader(options.topic());
         return IntStream.range(0, options.queues())
-                .mapToObj(id -> new MessageQueue(options.topic(), master.brokerName(), id))
-                .mapToLong(reader::maxOffset)
+                .mapToLong(id -> contents.maxOffset(options.topic(), id))
                 .toArray();
     }
 
