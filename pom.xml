@@ -41,20 +41,20 @@
         <!-- Fixed, so that two builds of one commit give the same archives. -->
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-        <netty.version>4.2.18.Final</netty.version>
-        <fastjson2.version>2.0.64</fastjson2.version>
+        <netty.version>4.2.22.Final</netty.version>
+        <fastjson2.version>2.0.66</fastjson2.version>
         <slf4j.version>2.0.20</slf4j.version>
-        <logback.version>1.5.38</logback.version>
+        <logback.version>1.6.10</logback.version>
         <commons-cli.version>1.11.0</commons-cli.version>
-        <zstd.version>1.5.7-28</zstd.version>
-        <lz4.version>1.13.0</lz4.version>
+        <zstd.version>1.6.0-2</zstd.version>
+        <lz4.version>1.16.0</lz4.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <ratis.version>3.3.0</ratis.version>
         <prometheus.version>1.10.0</prometheus.version>
         <jte.version>3.2.5</jte.version>
         <htmx.version>2.0.10</htmx.version>
         <uplot.version>1.6.30</uplot.version>
-        <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
+        <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
         <grpc.version>1.85.1</grpc.version>
         <protobuf.version>4.36.2</protobuf.version>
 

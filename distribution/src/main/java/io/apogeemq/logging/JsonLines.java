@@ -2,7 +2,6 @@ package io.apogeemq.logging;
 
 import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.encoder.JsonEscapeUtil;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -18,17 +17,6 @@ final class JsonLines extends JsonEncoder {
         setWithNanoseconds(false);
         setWithContext(false);
         setWithMDC(false);
-        setWithThreadName(false);
-    }
-
-    /** Logback does not escape the name of a thread, which may contain a peer's address. */
-    @Override
-    protected void appendCustomFields(StringBuilder object, ILoggingEvent event) {
-        object.append(VALUE_SEPARATOR);
-        appenderMember(
-                object,
-                THREAD_NAME_ATTR_NAME,
-                JsonEscapeUtil.jsonEscapeString(event.getThreadName()));
     }
 
     @Override

@@ -87,7 +87,7 @@ class LogFilesTest {
             assertTrue(line.chars().noneMatch(c -> Character.isISOControl(c) || c == 0x202E), line);
         }
         assertEquals(
-                "{'timestamp':0,'level':'INFO','loggerName':'test','formattedMessage':'plain','throwable':null,'threadName':'a\\'b'}"
+                "{'timestamp':0,'level':'INFO','threadName':'a\\'b','loggerName':'test','formattedMessage':'plain','throwable':null}"
                         .replace('\'', '"'),
                 lines.get(texts.size()).replaceFirst("[0-9]{13}", "0"));
     }
