@@ -29,6 +29,7 @@
         <module>client/shaded</module>
         <module>distribution/src/test/peers/rocketmq5</module>
         <module>distribution/src/test/peers/rocketmq4</module>
+        <module>distribution/src/test/peers/proxy</module>
         <module>distribution/src/test/peers/sdk</module>
         <module>distribution/src/test/peers/sdk-old</module>
         <module>distribution</module>
@@ -67,7 +68,7 @@
         <opentelemetry.version>1.68.0</opentelemetry.version>
         <h2.version>2.3.232</h2.version>
         <postgresql.version>42.7.13</postgresql.version>
-        <rocketmq5.version>5.5.0</rocketmq5.version>
+        <rocketmq5.version>5.5.1</rocketmq5.version>
         <rocketmq4.version>4.9.8</rocketmq4.version>
         <!-- RocketMQ's Java SDK for gRPC. The newest one also supplies the protocol's definition. -->
         <sdk.version>5.2.2</sdk.version>

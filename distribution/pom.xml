@@ -197,6 +197,19 @@
         </dependency>
         <dependency>
             <groupId>io.apogeemq</groupId>
+            <artifactId>apogeemq-peer-proxy</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.apogeemq</groupId>
             <artifactId>apogeemq-peer-sdk</artifactId>
             <version>${project.version}</version>
             <type>pom</type>
@@ -428,6 +441,7 @@
                                 <apogeemq.archive>${project.build.directory}/apogeemq-${project.version}.tar.gz</apogeemq.archive>
                                 <peer.rocketmq5.dir>${project.basedir}/src/test/peers/rocketmq5/target</peer.rocketmq5.dir>
                                 <peer.rocketmq4.dir>${project.basedir}/src/test/peers/rocketmq4/target</peer.rocketmq4.dir>
+                                <peer.proxy.dir>${project.basedir}/src/test/peers/proxy/target</peer.proxy.dir>
                                 <peer.sdk.dir>${project.basedir}/src/test/peers/sdk/target</peer.sdk.dir>
                                 <peer.sdk-old.dir>${project.basedir}/src/test/peers/sdk-old/target</peer.sdk-old.dir>
                             </systemPropertyVariables>

@@ -161,7 +161,7 @@ median() { # file, optional format
 ratio() { awk -v a="$1" -v b="$2" 'BEGIN {printf "%.2f\n", a / b}'; }
 
 compare_header() {
-    echo "| load | Apache 5.5.0 | ApogeeMQ | ratio |"
+    echo "| load | Apache 5.5.1 | ApogeeMQ | ratio |"
     echo "|---|---|---|---|"
 }
 

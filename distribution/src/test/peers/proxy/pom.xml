@@ -4,30 +4,51 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
     <modelVersion>4.0.0</modelVersion>
 
-    <!-- With Apache's parent instead of ours, the proxy has the libraries of its release. -->
-    <parent>
-        <groupId>org.apache.rocketmq</groupId>
-        <artifactId>rocketmq-all</artifactId>
-        <version>5.5.0</version>
-        <relativePath/>
-    </parent>
-
+    <!-- It has no parent, because ours would give the proxy our versions of gRPC and protobuf. -->
     <groupId>io.apogeemq</groupId>
     <artifactId>apogeemq-peer-proxy</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
     <packaging>pom</packaging>
-    <name>ApogeeMQ comparison with the proxy</name>
-    <description>Apache RocketMQ with its proxy; only distribution/bin/compare-pop-and-grpc asks for its class path</description>
+    <name>ApogeeMQ test peer proxy</name>
+    <description>Apache RocketMQ with its proxy as a witness in tests: its class path</description>
+
+    <properties>
+        <!-- The same as in the root pom. -->
+        <rocketmq5.version>5.5.1</rocketmq5.version>
+    </properties>
 
     <dependencies>
         <dependency>
             <groupId>org.apache.rocketmq</groupId>
             <artifactId>rocketmq-proxy</artifactId>
-            <version>${project.parent.version}</version>
+            <version>${rocketmq5.version}</version>
         </dependency>
         <dependency>
             <groupId>org.apache.rocketmq</groupId>
             <artifactId>rocketmq-namesrv</artifactId>
-            <version>${project.parent.version}</version>
+            <version>${rocketmq5.version}</version>
         </dependency>
     </dependencies>
+
+    <build>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-dependency-plugin</artifactId>
+                <version>3.8.1</version>
+                <executions>
+                    <execution>
+                        <id>write-class-path</id>
+                        <phase>generate-resources</phase>
+                        <goals>
+                            <goal>build-classpath</goal>
+                        </goals>
+                        <configuration>
+                            <outputFile>${project.build.directory}/classpath.txt</outputFile>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+        </plugins>
+    </build>
 </project>

@@ -13,7 +13,7 @@
 
     <artifactId>apogeemq-peer-rocketmq5</artifactId>
     <name>ApogeeMQ test peer rocketmq5</name>
-    <description>Apache RocketMQ 5.5.0 as a witness in tests: its class path, and the witness program compiled against it</description>
+    <description>Apache RocketMQ 5.5 as a witness in tests: its class path, and the witness program compiled against it</description>
 
     <properties>
         <!-- The peer's own dependencies are its own affair; nothing of this module is shipped. -->
