@@ -8,16 +8,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Every promise of {@code docs/guarantees.md} names tests, and every test it names exists. */
 class GuaranteesTest {
     private static final Path GUARANTEES =
             Path.of("..", "docs", "guarantees.md").toAbsolutePath().normalize();
-    private static final Pattern TEST_LINK =
-            Pattern.compile("\\[`(\\w+)#(\\w+)`]\\(([^)]+/(\\w+)\\.java)\\)");
+    // Names, not links: the page is also in the archive, which has no sources.
+    private static final Pattern TEST_NAME = Pattern.compile("`(\\w+)#(\\w+)`");
+    private static final Pattern MODULE = Pattern.compile("<module>(.+)</module>");
 
     @Test
     void nameATestForEveryPromise() throws IOException {
@@ -25,17 +28,22 @@ class GuaranteesTest {
 
         assertFalse(promises.isEmpty());
         assertEquals(
-                List.of(), promises.stream().filter(p -> !TEST_LINK.matcher(p).find()).toList());
+                List.of(), promises.stream().filter(p -> !TEST_NAME.matcher(p).find()).toList());
     }
 
     @Test
     void nameTestsThatExist() throws IOException {
         List<String> missing = new ArrayList<>();
-        Matcher links = TEST_LINK.matcher(Files.readString(GUARANTEES));
-        while (links.find()) {
-            if (!isTest(GUARANTEES.resolveSibling(links.group(3)), links.group(2))
-                    || !links.group(1).equals(links.group(4))) {
-                missing.add(links.group());
+        List<Path> sources = testSources();
+        Matcher names = TEST_NAME.matcher(Files.readString(GUARANTEES));
+        while (names.find()) {
+            boolean exists = false;
+            for (Path source : sources) {
+                exists |=
+                        source.endsWith(names.group(1) + ".java") && isTest(source, names.group(2));
+            }
+            if (!exists) {
+                missing.add(names.group());
             }
         }
 
@@ -61,10 +69,22 @@ class GuaranteesTest {
         return promises;
     }
 
-    private static boolean isTest(Path file, String method) throws IOException {
-        if (!Files.exists(file)) {
-            return false;
+    private static List<Path> testSources() throws IOException {
+        Path root = Path.of("..");
+        List<Path> sources = new ArrayList<>();
+        for (MatchResult module :
+                MODULE.matcher(Files.readString(root.resolve("pom.xml"))).results().toList()) {
+            Path tests = root.resolve(module.group(1)).resolve("src/test/java");
+            if (Files.isDirectory(tests)) {
+                try (Stream<Path> files = Files.walk(tests)) {
+                    files.forEach(sources::add);
+                }
+            }
         }
+        return sources;
+    }
+
+    private static boolean isTest(Path file, String method) throws IOException {
         Pattern declared =
                 Pattern.compile(
                         "@(Test|Property|ParameterizedTest|RepeatedTest)\\b(?:(?!void ).)*void "
