@@ -58,7 +58,7 @@ class FindingTest {
     void theManualListsEveryKindOnceAndEachHasATitle() throws IOException {
         List<String> listed =
                 Pattern.compile("(?m)^\\| `([a-z-]+)` \\|")
-                        .matcher(Files.readString(Path.of("../docs/operating/troubleshooting.md")))
+                        .matcher(Files.readString(Path.of("../docs/reference/findings.md")))
                         .results()
                         .map(it -> it.group(1))
                         .toList();
