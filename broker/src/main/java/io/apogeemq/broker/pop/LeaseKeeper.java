@@ -88,6 +88,11 @@ final class LeaseKeeper implements AutoCloseable {
         }
     }
 
+    /** False once this broker has begun to stop, or to give up its role. */
+    boolean isServing() {
+        return !isClosed && table.isOfMaster();
+    }
+
     private void wake() {
         Loop running = thread;
         if (running != null) {

@@ -97,6 +97,10 @@ final class LeaseTable implements StateTable {
         return journal.read(() -> write(queues, true));
     }
 
+    boolean isOfMaster() {
+        return journal.isLeading();
+    }
+
     /** Hands queues over to pulls; no offset gets into the log without the leases below it. */
     boolean handOver(Collection<PopQueue> queues) {
         return journal.read(

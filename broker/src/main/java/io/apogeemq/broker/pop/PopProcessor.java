@@ -19,7 +19,7 @@ import java.util.concurrent.RejectedExecutionException;
  * Handles POP_MESSAGE (200050): leases messages of any queue of a topic to whoever asks.
  *
  * <p>Nothing is written for a plain pop. An orderly one is answered when its leases are as safe as a message, so that
- * no other consumer gets the queue after a crash.
+ * no other consumer gets the queue after a crash. If the log takes nothing, it is answered without that record.
  *
  * <p>Threads: the io thread; a cold-read thread for old messages; the thread {@code pop} for orderly answers.
  */
@@ -86,9 +86,6 @@ final class PopProcessor implements RequestProcessor {
 
         @Override
         void look(PopTopic topic, int queues, boolean mayBlock) {
-            if (ask.isOrderly()) {
-                acks.requireReplicas();
-            }
             long now = parts.clock().millis();
             var records =
                     new PoppedRecords(
@@ -153,11 +150,11 @@ final class PopProcessor implements RequestProcessor {
         }
 
         private void answerOrderly(PoppedRecords records, long rest, boolean isRecorded) {
-            if (!isRecorded) {
+            if (!isRecorded) { // a full or failed disk must not stop consumers
                 reply().send(
-                                takenBack(
-                                        records,
-                                        "the log takes nothing now; see 'mqadmin brokerStatus'"));
+                                keeper.isServing()
+                                        ? found(records, rest)
+                                        : takenBack(records, "this broker is no longer the master"));
                 return;
             }
             var answers =
