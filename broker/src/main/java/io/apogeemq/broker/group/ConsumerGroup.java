@@ -86,6 +86,12 @@ public final class ConsumerGroup {
         return member == null ? null : member.subscriptions().get(topic);
     }
 
+    /** Whether a connection is that of a member which consumes in this way. */
+    public boolean hasMember(Connection connection, ConsumeType type) {
+        ConsumerMember member = members.get(connection);
+        return member != null && member.data().consumeType() == type;
+    }
+
     /** All subscriptions by topic. */
     public Map<String, SubscriptionData> subscriptions() {
         return subscriptions;

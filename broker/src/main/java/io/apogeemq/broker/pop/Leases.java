@@ -33,9 +33,19 @@ final class Leases {
         ENDING
     }
 
-    /** What all leases of one pop have in common; {@code holder} is null unless they are held. */
+    /**
+     * What all leases of one pop have in common.
+     *
+     * @param holder null unless they are held
+     * @param dropsExpired see {@link PopGate#dropsExpired}
+     */
     record Grant(
-            long popTime, long deadline, boolean isOrderly, String attemptId, Connection holder) {}
+            long popTime,
+            long deadline,
+            boolean isOrderly,
+            String attemptId,
+            Connection holder,
+            boolean dropsExpired) {}
 
     private static final State[] STATES = State.values();
     private static final int MIN_CAPACITY = 64;
@@ -168,8 +178,8 @@ final class Leases {
         return (int) numbers[index * NUMBERS + ATTEMPTS];
     }
 
-    void countAttempt(int index) {
-        numbers[index * NUMBERS + ATTEMPTS]++;
+    void setAttempts(int index, int attempts) {
+        numbers[index * NUMBERS + ATTEMPTS] = attempts;
     }
 
     /** Each change makes a receipt with a later time. All of them count, so a change can be repeated. */
@@ -223,7 +233,7 @@ final class Leases {
         tail = to;
     }
 
-    /** Holders are left out: their connections end with this broker. */
+    /** What is known of consumers is left out: their connections end with this broker. */
     void write(Varints.Writer out) {
         out.put(size);
         long offset = 0;
@@ -273,13 +283,14 @@ final class Leases {
                                     deadline,
                                     isOrderly,
                                     isOrderly ? attemptId : "",
-                                    null));
+                                    null,
+                                    false));
             change(
                     index,
                     STATES[Objects.checkIndex(flags / 2, State.ENDING.ordinal())],
                     changedAt,
                     deadline);
-            numbers[index * NUMBERS + ATTEMPTS] = Math.max(0, attempts);
+            setAttempts(index, Math.max(0, attempts));
         }
     }
 }

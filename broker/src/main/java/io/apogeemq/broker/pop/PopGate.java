@@ -9,6 +9,7 @@ import io.apogeemq.broker.pull.PullChecks;
 import io.apogeemq.broker.pull.PullConfig;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -143,6 +144,18 @@ final class PopGate {
         GroupPace pace = paceOrNull(ask);
         long delay = pace == null ? 0 : pace.delayNanos();
         return delay > 0 ? new Hold("the group's quota is used up", delay) : null;
+    }
+
+    /**
+     * Whether a pop comes from Apache's push consumer. It pops more than it can work on, drops what expires meanwhile
+     * without calling its listener, and reports a failure by changing the invisible time. Our consumers and the
+     * gateway announce CONSUME_POP, and Apache's proxy joins no group. Hot.
+     */
+    boolean dropsExpired(Ask ask, Connection connection) {
+        return !ask.isOrderly()
+                && groups.consumers()
+                        .find(ask.group())
+                        .hasMember(connection, ConsumeType.CONSUME_PASSIVELY);
     }
 
     GroupPace paceOrNull(Ask ask) {

@@ -94,7 +94,8 @@ final class PopProcessor implements RequestProcessor {
                                     now + header.invisibleTime(),
                                     ask.isOrderly(),
                                     ask.attemptId(),
-                                    header.hold() ? reply().connection() : null));
+                                    header.hold() ? reply().connection() : null,
+                                    parts.gate().dropsExpired(ask, reply().connection())));
             GroupPace pace = parts.gate().paceOrNull(ask);
             int messages =
                     pace == null ? header.maxMsgNums() : pace.trimMessages(header.maxMsgNums());
@@ -154,7 +155,8 @@ final class PopProcessor implements RequestProcessor {
                 reply().send(
                                 keeper.isServing()
                                         ? found(records, rest)
-                                        : takenBack(records, "this broker is no longer the master"));
+                                        : takenBack(
+                                                records, "this broker is no longer the master"));
                 return;
             }
             var answers =

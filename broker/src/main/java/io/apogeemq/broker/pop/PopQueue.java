@@ -35,6 +35,7 @@ final class PopQueue {
 
     private static final long MAX_HOLD_MILLIS = Duration.ofHours(3).toMillis();
     private static final int FORMAT = 1;
+    private static final int[] ALL_NEW = {};
 
     /** What a receipt was good for. */
     enum Validity {
@@ -46,8 +47,25 @@ final class PopQueue {
         STALE
     }
 
-    /** A message that is leased again, or whose lease ends. */
-    record Leased(long offset, int attempts, long popTime, boolean isOrderly, boolean hasFailed) {}
+    /** Why a lease ends. */
+    enum Outcome {
+        /** Its consumer has given it back, or it has none. */
+        RETURNED,
+        /** Its time is over, and its consumer may have dropped it unseen. No attempt is counted yet. */
+        LAPSED,
+        FAILED
+    }
+
+    /**
+     * A message that is leased again, or whose lease ends.
+     *
+     * @param failures those of the attempts that count towards a dead letter
+     */
+    record Leased(long offset, int attempts, int failures, Grant grant, Outcome outcome) {
+        boolean hasExpired() {
+            return outcome != Outcome.RETURNED;
+        }
+    }
 
     /** The queue for the journal: no bytes if the committed offset tells all. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -61,6 +79,7 @@ final class PopQueue {
 
     // guarded by this
     private final Leases leases = new Leases();
+    private final OrderlyAttempts orderly = new OrderlyAttempts();
     private long next = ConsumerOffsets.NO_OFFSET;
     private long committed = ConsumerOffsets.NO_OFFSET; // as this queue has last seen or set it
     private int resets;
@@ -111,30 +130,63 @@ final class PopQueue {
         }
     }
 
+    /** Where a pop reads: at {@link #next}, or at the first open message if it {@link #rewinds}. */
+    synchronized long readFrom(Grant grant) {
+        return rewinds(grant) ? leases.offset(leases.first()) : next(grant.isOrderly());
+    }
+
     /**
-     * Leases messages that were read from an offset on; false if another pop was faster.
+     * Whether a pop gets all from the first open message on, also what is acknowledged behind it. Otherwise that
+     * message would be the last one to take effect.
+     */
+    synchronized boolean rewinds(Grant grant) {
+        if (!grant.isOrderly()) {
+            return false;
+        }
+        follow();
+        return hasReturned(true, grant.attemptId()) && leases.grant(leases.first()).isOrderly();
+    }
+
+    /** The leases that a pop replaces, so that they need no room within the limits. */
+    synchronized int replacedBy(Grant grant) {
+        return rewinds(grant) ? leases.size() : 0;
+    }
+
+    /**
+     * Leases messages that were read from {@link #readFrom} on.
      *
      * @param end where the next read begins
+     * @return the earlier deliveries of each; empty if all are new, null if another pop was faster
      */
-    synchronized boolean lease(long from, long[] found, int count, long end, Grant grant) {
-        if (next(grant.isOrderly()) != from) {
-            return false;
+    synchronized int[] leaseOrNull(long from, long[] found, long end, Grant grant) {
+        if (readFrom(grant) != from) {
+            return null;
         }
         if (offsets.isResetPending(owner.group(), topic, queueId)
                 && offsets.commit(owner.group(), topic, queueId, from) != CommitResult.STORED) {
             resets--; // it came while this queue was following it: follow again
-            return false;
+            return null;
         }
-        for (int i = 0; i < count; i++) {
-            leases.add(found[i], grant);
+        int[] attempts = ALL_NEW;
+        if (grant.isOrderly()) {
+            boolean isRewound = leases.size() > 0;
+            int[] counted = orderly.deliver(found, leases, isRewound && isOf(grant.attemptId()));
+            attempts = isRewound ? counted : ALL_NEW;
+            endLeases(from, Long.MAX_VALUE);
+        }
+        for (int i = 0; i < found.length; i++) {
+            int index = leases.add(found[i], grant);
+            if (attempts.length > 0) {
+                leases.setAttempts(index, attempts[i]);
+            }
         }
         next = end;
         firstDeadline = Math.min(firstDeadline, grant.deadline());
         settle();
-        return true;
+        return attempts;
     }
 
-    /** Whether {@link #leaseAgain} would find something. */
+    /** Whether open messages are due for a pop. */
     synchronized boolean hasReturned(boolean isOrderly, String attemptId) {
         int ready = leases.count(State.READY);
         return isOrderly
@@ -144,17 +196,20 @@ final class PopQueue {
 
     /** Whether the open leases are those of an orderly pop whose answer seems to be lost. */
     synchronized boolean isRepeatOf(String attemptId) {
-        return !attemptId.isEmpty()
-                && leases.size() > leases.count(State.READY)
+        return leases.size() > leases.count(State.READY)
                 && leases.count(State.ENDING) == 0
-                && attemptId.equals(leases.grant(leases.first()).attemptId());
+                && isOf(attemptId);
+    }
+
+    private boolean isOf(String attemptId) {
+        return !attemptId.isEmpty() && attemptId.equals(leases.grant(leases.first()).attemptId());
     }
 
     /** Leases the first messages that have returned, no more than {@code span} offsets apart. */
     synchronized List<Leased> leaseAgain(Grant grant, int max, int span) {
         follow();
         List<Leased> taken = new ArrayList<>();
-        if (!hasReturned(grant.isOrderly(), grant.attemptId())) {
+        if (!hasReturned(grant.isOrderly(), "") || rewinds(grant)) {
             return taken;
         }
         for (int index = leases.first(); index != Leases.NONE; index = leases.after(index)) {
@@ -162,13 +217,11 @@ final class PopQueue {
                     taken.size() == max
                             || (!taken.isEmpty()
                                     && leases.offset(index) - taken.get(0).offset() >= span);
-            if (isFull && grant.isOrderly()) {
-                leases.setState(index, State.READY); // what a repeat leaves out is nobody's
-            } else if (isFull) {
+            if (isFull) {
                 break;
-            } else if (grant.isOrderly() || leases.state(index) == State.READY) {
+            } else if (leases.state(index) == State.READY) {
                 leases.grant(index, grant);
-                taken.add(leased(index, false));
+                taken.add(leased(index, 0, Outcome.RETURNED));
             }
         }
         firstDeadline = Math.min(firstDeadline, grant.deadline());
@@ -283,20 +336,29 @@ final class PopQueue {
 
     /** Of orderly messages only the first can become a dead letter: the others may not have had their turn. */
     private void expireLease(int index, boolean isPulled, List<Leased> ending) {
-        boolean hasFailed =
-                leases.state(index) == State.OUT || leases.state(index) == State.PUT_OFF;
-        if (hasFailed) {
-            leases.countAttempt(index);
+        Outcome outcome = outcome(index);
+        if (outcome == Outcome.FAILED) {
+            leases.setAttempts(index, leases.attempts(index) + 1);
         }
-        boolean mayLeave =
-                isPulled
-                        || (hasFailed
-                                && (!leases.grant(index).isOrderly() || index == leases.first()));
-        leases.setState(index, mayLeave ? State.ENDING : State.READY);
-        if (mayLeave) {
-            ending.add(leased(index, hasFailed));
+        int failures = leases.attempts(index);
+        boolean mayLeave = outcome != Outcome.RETURNED;
+        if (leases.grant(index).isOrderly()) {
+            mayLeave &= index == leases.first();
+            failures = mayLeave ? orderly.fail(leases.offset(index)) : 0;
+        }
+        leases.setState(index, mayLeave || isPulled ? State.ENDING : State.READY);
+        if (mayLeave || isPulled) {
+            ending.add(leased(index, failures, outcome));
         }
         isChanged = true;
+    }
+
+    private Outcome outcome(int index) {
+        return switch (leases.state(index)) {
+            case OUT -> leases.grant(index).dropsExpired() ? Outcome.LAPSED : Outcome.FAILED;
+            case PUT_OFF -> Outcome.FAILED;
+            case GIVEN_BACK, READY, ENDING -> Outcome.RETURNED;
+        };
     }
 
     /** @param hasLeft whether the message is copied or gone; if not, it is popped from here again */
@@ -342,7 +404,7 @@ final class PopQueue {
             return;
         }
         offsets.commit(owner.group(), topic, queueId, committed); // follows a reset
-        var grant = new Grant(0, 0, false, "", null);
+        var grant = new Grant(0, 0, false, "", null, false);
         for (next = Math.max(next, begin); next < end && leases.size() < max; next++) {
             leases.setState(leases.add(next, grant), State.READY);
         }
@@ -415,14 +477,13 @@ final class PopQueue {
         }
     }
 
-    private Leased leased(int index, boolean hasFailed) {
-        Grant grant = leases.grant(index);
+    private Leased leased(int index, int failures, Outcome outcome) {
         return new Leased(
                 leases.offset(index),
                 leases.attempts(index),
-                grant.popTime(),
-                grant.isOrderly(),
-                hasFailed);
+                failures,
+                leases.grant(index),
+                outcome);
     }
 
     // ---- the journal

@@ -12,6 +12,7 @@ import io.apogeemq.broker.retry.Returns;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.topic.AutoCreate;
 import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.PropertyKeys;
@@ -37,7 +38,14 @@ import org.slf4j.LoggerFactory;
 final class Redelivery {
     private static final Logger log = LoggerFactory.getLogger(Redelivery.class);
 
+    /** Apache's push consumer acknowledges a message with more retries without calling its listener. */
+    private static final int PUSH_CONSUMER_RETRIES = 16;
+
+    /** As long as that consumer lets a listener work on a pulled message before it counts as failed. */
+    private static final long LAPSE_PERIOD_MILLIS = Duration.ofMinutes(15).toMillis();
+
     private final MessageReads store;
+    private final Clock clock;
     private final LiveConfig live;
     private final MessageCopier copier;
     private final RetryRules rules;
@@ -55,6 +63,7 @@ final class Redelivery {
             GroupConfigs groups,
             BrokerStats stats) {
         this.store = host.store();
+        this.clock = host.clock();
         this.live = host.live();
         this.copier = copier;
         this.rules = rules;
@@ -75,7 +84,7 @@ final class Redelivery {
      * @param isPulled whether retries go to the retry topic that the group pulls
      */
     boolean sendOn(PopQueue queue, PopQueue.Leased lease, boolean isPulled) {
-        expired.add(lease.hasFailed() ? 1 : 0);
+        expired.add(lease.hasExpired() ? 1 : 0);
         try {
             ReadResult result = store.read(OneMessage.at(queue, lease.offset()));
             if (!(result instanceof ReadResult.Found found)) {
@@ -105,15 +114,13 @@ final class Redelivery {
                 || topics.find(popped.topic()).filter(TopicConfig::isReadable).isEmpty()) {
             return false;
         }
-        int attempts =
-                (int)
-                        Math.min(
-                                Integer.MAX_VALUE,
-                                (long) message.reconsumeTimes() + lease.attempts());
-        if (lease.hasFailed() && rules.isDead(group, attempts - 1, 0, -1)) {
+        long before = (long) message.reconsumeTimes() + (countsLapse(message, lease) ? 1 : 0);
+        int attempts = (int) Math.min(Integer.MAX_VALUE, before + lease.attempts());
+        int failures = (int) Math.min(Integer.MAX_VALUE, before + lease.failures());
+        if (lease.hasExpired() && isDead(group, lease, failures)) {
             return giveUp(popped, group, message, lease, attempts);
         }
-        if (lease.isOrderly() && !isPulled) {
+        if (lease.grant().isOrderly() && !isPulled) {
             return false;
         }
         Optional<String> target =
@@ -129,7 +136,24 @@ final class Redelivery {
                                 .trimmed(),
                         lease);
         return (isPulled ? copy.fits() : PoppedRecords.hasRoomForReceipt(copy))
-                && append(popped, copy, lease.hasFailed());
+                && append(popped, copy, lease.hasExpired());
+    }
+
+    /**
+     * The first lapse counts, so that the consumer can tell a repeat. Of the others one in each period does: a backlog
+     * uses up no attempts, and a message that hangs every listener still ends as a dead letter.
+     */
+    private boolean countsLapse(SourceRecord message, PopQueue.Leased lease) {
+        return lease.outcome() == PopQueue.Outcome.LAPSED
+                && (message.reconsumeTimes() == 0
+                        || message.storeTimestamp() / LAPSE_PERIOD_MILLIS
+                                < clock.millis() / LAPSE_PERIOD_MILLIS);
+    }
+
+    private boolean isDead(SubscriptionGroupConfig group, PopQueue.Leased lease, int failures) {
+        return lease.grant().dropsExpired()
+                ? failures > Math.max(PUSH_CONSUMER_RETRIES, group.retryMaxTimes())
+                : rules.isDead(group, failures - 1, 0, -1);
     }
 
     private boolean giveUp(
@@ -154,10 +178,11 @@ final class Redelivery {
     }
 
     private static Copy withPopTime(Copy copy, PopQueue.Leased lease) {
-        if (!lease.hasFailed() || !copy.source().property(PropertyKeys.FIRST_POP_TIME).isEmpty()) {
+        if (!lease.hasExpired() || !copy.source().property(PropertyKeys.FIRST_POP_TIME).isEmpty()) {
             return copy;
         }
-        Copy marked = copy.with(PropertyKeys.FIRST_POP_TIME, Long.toString(lease.popTime()));
+        Copy marked =
+                copy.with(PropertyKeys.FIRST_POP_TIME, Long.toString(lease.grant().popTime()));
         return marked.fits() ? marked : copy;
     }
 

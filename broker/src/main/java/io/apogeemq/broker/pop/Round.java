@@ -92,7 +92,7 @@ final class Round {
             if (room() > 0
                     && ask.reads(queue.topic(), queue.queueId())
                     && queue.isRepeatOf(ask.attemptId())) {
-                takeReturned(queue);
+                read(queue);
             }
         }
     }
@@ -117,10 +117,10 @@ final class Round {
             return;
         }
         if (room() > 0 && !records.has(queue)) {
-            if (hasReturned) {
+            if (hasReturned && !queue.rewinds(records.grant())) {
                 takeReturned(queue);
             } else {
-                takeNew(queue, next);
+                read(queue);
             }
             next = queue.next(ask.isOrderly());
             hasReturned = queue.hasReturned(ask.isOrderly(), "");
@@ -154,9 +154,13 @@ final class Round {
         return !isTurnOfCold && records.bytes() < maxBytes ? maxMessages - records.messages() : 0;
     }
 
-    private void takeNew(PopQueue queue, long first) {
-        int wanted = Math.min(room(), maxNew);
-        for (long from = first; from >= 0 && wanted > 0; from = queue.next(ask.isOrderly())) {
+    private void read(PopQueue queue) {
+        Leases.Grant grant = records.grant();
+        int replaced = grant.isOrderly() ? queue.replacedBy(grant) : 0;
+        int wanted = Math.min(room(), maxNew + replaced);
+        for (long from = queue.readFrom(grant);
+                from >= 0 && wanted > 0;
+                from = queue.readFrom(grant)) {
             var read =
                     new ReadRequest(
                             queue.topic(),
@@ -174,17 +178,19 @@ final class Round {
                 return;
             }
             long[] offsets = offsetsOf(found, from);
-            if (offsets.length > 0
-                    && queue.lease(
-                            from, offsets, offsets.length, found.nextOffset(), records.grant())) {
-                records.add(queue, offsets, null, found.slices());
-                maxNew -= offsets.length;
+            int[] attempts =
+                    offsets.length == 0
+                            ? null
+                            : queue.leaseOrNull(from, offsets, found.nextOffset(), grant);
+            if (attempts != null) {
+                records.add(queue, offsets, attempts.length == 0 ? null : attempts, found.slices());
+                maxNew += replaced - offsets.length;
                 return;
             }
             found.close();
             if (offsets.length == 0) {
                 wanted = 1;
-            } else if (queue.next(ask.isOrderly()) == from) {
+            } else if (queue.readFrom(grant) == from) {
                 return; // a reset is under way, and wakes the pops
             }
         }
@@ -209,7 +215,7 @@ final class Round {
             end = range.maxOffset();
         }
         if (to > from) {
-            queue.lease(from, new long[0], 0, to, records.grant());
+            queue.leaseOrNull(from, new long[0], to, records.grant());
             hasPassedMessages |= to < end;
         }
     }

@@ -129,7 +129,7 @@ class PopPowerCutTest {
         var records =
                 new PoppedRecords(
                         new Leases.Grant(
-                                clock.millis(), clock.millis() + 1000, isOrderly, "", null));
+                                clock.millis(), clock.millis() + 1000, isOrderly, "", null, false));
         var ask = new Ask("G", TOPIC, -1, EntryFilter.ALL, isOrderly, "", true);
         new Round(store, ask, records, 1 + random.nextInt(4), 1 << 20, 1000, true)
                 .takeFrom(topic, 1, true);
@@ -147,6 +147,9 @@ class PopPowerCutTest {
                     offsets.get(0) <= acknowledged.nextClearBit(0),
                     () -> offsets + " overtake " + acknowledged.nextClearBit(0));
             held.clear();
+            // All behind the first open message comes again, also if it was acknowledged.
+            flushed.clear(offsets.get(0).intValue() + 1, MESSAGES);
+            ackedInThisTerm.clear(offsets.get(0).intValue() + 1, MESSAGES);
         }
         for (long offset : offsets) {
             assertFalse(flushed.get((int) offset), () -> offset + " is repeated");

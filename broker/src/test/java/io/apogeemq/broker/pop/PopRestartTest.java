@@ -46,7 +46,9 @@ class PopRestartTest {
 
             assertEquals(2, popFiles().size());
             assertEquals(List.of(), orderly.pop("order", true));
-            assertEquals(List.of("open"), bodies(orderly.pop("order", true, "attemptId", "a")));
+            assertEquals(
+                    List.of("open"),
+                    bodies(orderly.pop("order", true, "maxMsgNums", 1, "attemptId", "a")));
             List<PoppedMessage> rest = group.pop();
             assertEquals(List.of("new"), bodies(rest));
             group.ackAll(List.of(popped.get(0), rest.get(0)));

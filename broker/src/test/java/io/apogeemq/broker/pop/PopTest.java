@@ -456,7 +456,8 @@ class PopTest {
         assertTrue(lost.get(0).receipt().isOrderly());
         assertEquals(List.of(), group.pop("order", true, "attemptId", "other"));
 
-        List<PoppedMessage> repeated = group.pop("order", true, "attemptId", "first");
+        List<PoppedMessage> repeated =
+                group.pop("order", true, "maxMsgNums", 2, "attemptId", "first");
 
         assertEquals(List.of("1", "2"), bodies(repeated));
         assertEquals(0, repeated.get(0).message().reconsumeTimes());
@@ -474,9 +475,9 @@ class PopTest {
 
         List<PoppedMessage> again = group.next("order", true, "invisibleTime", 1);
 
-        assertEquals(List.of("bad", "good"), bodies(again));
+        assertEquals(List.of("bad", "good", "later"), bodies(again));
         assertEquals(1, again.get(0).message().reconsumeTimes());
-        assertEquals(List.of("good"), bodies(group.next("order", true)));
+        assertEquals(List.of("good", "later"), bodies(group.next("order", true)));
         assertEquals(1, broker.pullStored("%DLQ%OrderedPoisonGroup", 0, 0).messages().size());
         assertEquals(0, broker.maxOffset("%RETRY%OrderedPoisonGroup_OrderedPoison", 0));
     }

@@ -31,7 +31,8 @@ class ReadingWithoutWritingTest {
             disk.fillDisk();
             try {
                 for (int bytes : new int[] {400_000, 4000, 1}) {
-                    awaitThat(() -> IntStream.range(0, 100).anyMatch(i -> isRefused(broker, bytes)));
+                    awaitThat(
+                            () -> IntStream.range(0, 100).anyMatch(i -> isRefused(broker, bytes)));
                 }
 
                 consumeInEveryWay(broker);
@@ -99,7 +100,14 @@ class ReadingWithoutWritingTest {
         assertEquals(2, group.broker().pull("T", 0, 0).messages().size());
         group.admin(
                 RequestCode.UPDATE_CONSUMER_OFFSET,
-                "consumerGroup", "Pulling", "topic", "T", "queueId", 0, "commitOffset", 2);
+                "consumerGroup",
+                "Pulling",
+                "topic",
+                "T",
+                "queueId",
+                0,
+                "commitOffset",
+                2);
         assertEquals(2, group.committed(0));
     }
 

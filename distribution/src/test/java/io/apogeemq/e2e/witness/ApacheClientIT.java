@@ -202,6 +202,15 @@ class ApacheClientIT {
         witness.play("pop-retry");
     }
 
+    /** Takes three invisible times of five seconds, the least that the client allows. */
+    @Order(3)
+    @Test
+    @Nightly
+    void aSlowListenerGetsAllPoppedMessages() {
+        assumeTrue(peer == Peer.ROCKETMQ_5);
+        witness.play("pop-slow");
+    }
+
     @Order(4)
     @Test
     void callsOurClientAndIsCalledByIt() {

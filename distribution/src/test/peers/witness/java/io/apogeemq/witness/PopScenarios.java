@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Phaser;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
@@ -21,6 +23,8 @@ final class PopScenarios {
     private static final int MEMBERS = 3;
     private static final int MESSAGES = 20;
     private static final long LONGEST_INVISIBLE_MILLIS = 300_000;
+    private static final long SHORTEST_INVISIBLE_MILLIS = 5_000;
+    private static final long SLOW_WORK_MILLIS = 700;
 
     private final Bench bench;
     private final String topic;
@@ -104,6 +108,29 @@ final class PopScenarios {
         return "attempts=" + play.inbox.size();
     }
 
+    /** The client drops what expires while it waits for the listener. None of that is given up. */
+    static String slowListener(Bench bench) throws Exception {
+        PopScenarios play = new PopScenarios(bench, 1);
+        play.mqadmin("updateSubGroup -c DefaultCluster -r 0 -g " + play.group);
+        play.setMode("POP");
+        play.send(MESSAGES);
+        DefaultMQPushConsumer consumer = bench.member(play.group);
+        consumer.setConsumeThreadMin(1);
+        consumer.setConsumeThreadMax(1);
+
+        play.start(
+                consumer,
+                SHORTEST_INVISIBLE_MILLIS,
+                message -> {
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SLOW_WORK_MILLIS));
+                    return true;
+                });
+
+        play.inbox.awaitAll(play.sent);
+        play.awaitNoLag();
+        return "messages=" + play.sent.size() + " deliveries=" + play.inbox.size();
+    }
+
     private static boolean isPopped(MessageExt message) {
         return message.getProperty("POP_CK") != null;
     }
@@ -117,13 +144,17 @@ final class PopScenarios {
         Witness.say(""); // the commands don't end their last line
     }
 
-    /** By reflection, because 4.9 lacks these setters. */
     private void startMember(Predicate<MessageExt> succeeds) throws Exception {
-        DefaultMQPushConsumer consumer = bench.member(group);
+        start(bench.member(group), LONGEST_INVISIBLE_MILLIS, succeeds);
+    }
+
+    /** By reflection, because 4.9 lacks these setters. */
+    private void start(
+            DefaultMQPushConsumer consumer, long invisibleMillis, Predicate<MessageExt> succeeds)
+            throws Exception {
         Class<?> type = consumer.getClass();
         type.getMethod("setClientRebalance", boolean.class).invoke(consumer, false);
-        type.getMethod("setPopInvisibleTime", long.class)
-                .invoke(consumer, LONGEST_INVISIBLE_MILLIS);
+        type.getMethod("setPopInvisibleTime", long.class).invoke(consumer, invisibleMillis);
         consumer.subscribe(topic, "*");
         MessageListenerConcurrently listener =
                 (messages, context) -> {

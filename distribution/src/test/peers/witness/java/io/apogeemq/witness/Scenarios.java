@@ -23,6 +23,7 @@ final class Scenarios {
         BY_NAME.put("pop-members", PopScenarios::members);
         BY_NAME.put("pop-switch", PopScenarios::switchModes);
         BY_NAME.put("pop-retry", PopScenarios::retry);
+        BY_NAME.put("pop-slow", PopScenarios::slowListener);
         BY_NAME.put("delay-level", RetryScenarios::delayLevel);
         BY_NAME.put("retry-dead", RetryScenarios::deadLetters);
         BY_NAME.put("retry-orderly", RetryScenarios::orderlyDeadLetter);
