@@ -32,8 +32,8 @@
         <module>distribution/src/test/peers/proxy</module>
         <module>distribution/src/test/peers/sdk</module>
         <module>distribution/src/test/peers/sdk-old</module>
-        <module>distribution</module>
         <module>distribution/testkit</module>
+        <module>distribution</module>
     </modules>
 
     <properties>

@@ -168,6 +168,33 @@
             <type>test-jar</type>
             <scope>test</scope>
         </dependency>
+        <!-- The archive has their jars in its Maven repository; these only have Maven build them first. -->
+        <dependency>
+            <groupId>io.apogeemq</groupId>
+            <artifactId>apogeemq-client-shaded</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.apogeemq</groupId>
+            <artifactId>apogeemq-testkit</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
         <!-- The peers run in processes of their own; these only have Maven build them first. -->
         <dependency>
             <groupId>io.apogeemq</groupId>

@@ -47,6 +47,11 @@
             <outputDirectory>deploy</outputDirectory>
             <fileMode>0644</fileMode>
         </fileSet>
+        <fileSet>
+            <directory>examples</directory>
+            <outputDirectory>examples</outputDirectory>
+            <fileMode>0644</fileMode>
+        </fileSet>
     </fileSets>
     <files>
         <file>
@@ -65,6 +70,35 @@
         <file>
             <source>${project.build.directory}/ratis-thirdparty-misc-trimmed.jar</source>
             <outputDirectory>lib/controller</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+        <!-- A Maven repository with what applications depend on. Both jars include our other modules. -->
+        <file>
+            <source>../pom.xml</source>
+            <outputDirectory>repository/io/apogeemq/apogeemq-parent/${project.version}</outputDirectory>
+            <destName>apogeemq-parent-${project.version}.pom</destName>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
+            <source>../client/shaded/pom.xml</source>
+            <outputDirectory>repository/io/apogeemq/apogeemq-client-shaded/${project.version}</outputDirectory>
+            <destName>apogeemq-client-shaded-${project.version}.pom</destName>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
+            <source>../client/shaded/target/apogeemq-client-shaded-${project.version}.jar</source>
+            <outputDirectory>repository/io/apogeemq/apogeemq-client-shaded/${project.version}</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
+            <source>testkit/pom.xml</source>
+            <outputDirectory>repository/io/apogeemq/apogeemq-testkit/${project.version}</outputDirectory>
+            <destName>apogeemq-testkit-${project.version}.pom</destName>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
+            <source>testkit/target/apogeemq-testkit-${project.version}.jar</source>
+            <outputDirectory>repository/io/apogeemq/apogeemq-testkit/${project.version}</outputDirectory>
             <fileMode>0644</fileMode>
         </file>
     </files>
