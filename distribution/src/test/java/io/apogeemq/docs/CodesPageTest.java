@@ -1,0 +1,36 @@
+package io.apogeemq.docs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** The numbers and names in {@code docs/formats/codes.md} are those of the code. */
+class CodesPageTest {
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| (\\d+) \\| `(\\w+)` \\|");
+
+    @Test
+    void givesEachCodeItsName() throws IOException {
+        String page = Files.readString(Path.of("../docs/formats/codes.md"));
+        int requests = page.indexOf("## Messages and consumers");
+
+        assertNames(ResponseCode.names(), page.substring(0, requests));
+        assertNames(RequestCode.names(), page.substring(requests));
+    }
+
+    private static void assertNames(Map<Integer, String> names, String tables) {
+        List<MatchResult> rows = ROW.matcher(tables).results().toList();
+
+        assertFalse(rows.isEmpty());
+        rows.forEach(row -> assertEquals(names.get(Integer.valueOf(row.group(1))), row.group(2)));
+    }
+}
