@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 class GuideTest {
     private static final Path EXAMPLES = Path.of("src/test/java/io/apogeemq/client/examples");
     private static final Path KIT = Path.of("../distribution/testkit/src");
+    private static final Path PROGRAMS = Path.of("../distribution/examples");
     private static final Path PEERS = Path.of("../distribution/src/test/peers");
     private static final Path GUIDE = Path.of("../docs/guide");
     private static final Pattern PROGRAM = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
@@ -25,6 +26,7 @@ class GuideTest {
         String examples =
                 String.join("\n", texts(EXAMPLES, ".java"))
                         + String.join("\n", texts(KIT, ".java"))
+                        + String.join("\n", texts(PROGRAMS, ".java"))
                         + String.join("\n", texts(PEERS.resolve("sdk-witness"), ".java"));
 
         int shown = 0;
@@ -48,6 +50,17 @@ class GuideTest {
 
         assertTrue(
                 Files.readString(GUIDE.resolve("sdks.md")).contains("```js\n" + example + "```"));
+    }
+
+    @Test
+    void showsTheSettingsOfTheSpringApplication() throws IOException {
+        String settings =
+                Files.readString(
+                        KIT.resolve("it/spring-boot/src/main/resources/application.properties"));
+
+        assertTrue(
+                Files.readString(GUIDE.resolve("spring-boot.md"))
+                        .contains("```properties\n" + settings + "```"));
     }
 
     /** For a block of imports alone. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.docs.DocumentLinks;
 import io.apogeemq.e2e.Install;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,12 +23,16 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 
-/** The archive says which libraries it has, and has all that they and the Dockerfile need. */
+/** The archive says which libraries it has, and has all that they, its pages and applications need. */
 class ArchiveIT {
     private static final Path HOME = Install.shared().home();
     private static final Pattern RATIS_CLASS = Pattern.compile("org/apache/ratis/[\\w/$]+");
     private static final Pattern OF_OTHER_TRANSPORTS =
             Pattern.compile(".*(Grpc|/NettyUtils)(\\$.*)?");
+    private static final Pattern OUR_ARTIFACT =
+            Pattern.compile(
+                    "io\\.apogeemq</groupId>\\s*<artifactId>([\\w-]+)(.*?)</(dependency|parent)>",
+                    Pattern.DOTALL);
 
     @Test
     void theSbomAndTheNoticesNameEveryLibraryAndNoOther() throws IOException {
@@ -87,6 +92,36 @@ class ArchiveIT {
 
         assertFalse(sources.isEmpty());
         sources.forEach(source -> assertTrue(Files.exists(HOME.resolve(source)), source));
+    }
+
+    @Test
+    void hasNoDeadLink() throws IOException {
+        assertEquals(List.of(), DocumentLinks.deadIn(HOME));
+    }
+
+    @Test
+    void hasAMavenRepositoryWithTheClientAndTheTestKit() throws IOException {
+        Map<String, String> classes = classesIn(HOME.resolve("repository"));
+
+        assertTrue(classes.containsKey("io/apogeemq/client/producer/Producer"));
+        assertTrue(
+                classes.containsKey("io/apogeemq/testkit/shaded/io/apogeemq/broker/BrokerServer"));
+        for (String artifact : List.of("apogeemq-client-shaded", "apogeemq-testkit")) {
+            assertTrue(Files.exists(inRepository(artifact, "jar")), artifact);
+            OUR_ARTIFACT
+                    .matcher(Files.readString(inRepository(artifact, "pom")))
+                    .results()
+                    .filter(named -> !named.group(2).contains("<optional>true"))
+                    .filter(named -> !named.group(2).contains("<scope>test"))
+                    .map(named -> inRepository(named.group(1), "pom"))
+                    .forEach(pom -> assertTrue(Files.exists(pom), artifact + " needs " + pom));
+        }
+    }
+
+    private static Path inRepository(String artifact, String type) {
+        String version = HOME.getFileName().toString().substring("apogeemq-".length());
+        return HOME.resolve("repository/io/apogeemq")
+                .resolve(Path.of(artifact, version, artifact + "-" + version + "." + type));
     }
 
     /** The bytes of each class as text, in which the names of the classes that it uses can be read. */

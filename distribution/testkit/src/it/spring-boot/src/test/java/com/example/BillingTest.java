@@ -8,32 +8,39 @@ import io.apogeemq.testkit.WithEmbeddedBroker;
 import java.time.Duration;
 import org.apache.rocketmq.spring.core.RocketMQTemplate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 @SpringBootTest
+@ExtendWith(OutputCaptureExtension.class)
 @WithEmbeddedBroker(topics = "orders", groups = "billing", shared = true)
 class BillingTest {
     @Autowired RocketMQTemplate template;
-    @Autowired Billing billing;
 
     @Test
-    void billsAnOrderAfterTwoHours(EmbeddedBroker broker) {
+    void billsAnOrderAfterTwoHours(EmbeddedBroker broker, CapturedOutput output) {
         template.syncSendDelayTimeSeconds("orders", "4711", 2 * 60 * 60);
-        assertEquals(0, billing.deliveriesOf("4711"));
+        assertEquals(0, deliveries(output, "4711"));
 
         broker.advanceClock(Duration.ofHours(2));
 
-        await().until(() -> billing.deliveriesOf("4711") == 1);
+        await().until(() -> deliveries(output, "4711") == 1);
     }
 
     @Test
-    void givesUpAfterSixteenRetries(EmbeddedBroker broker) {
+    void givesUpAfterSixteenRetries(EmbeddedBroker broker, CapturedOutput output) {
         template.syncSend("orders", "unpayable");
 
         broker.advanceClockUntil(
                 Duration.ofHours(2), () -> broker.messageCount("%DLQ%billing") == 1);
 
-        assertEquals(1 + 16, billing.deliveriesOf("unpayable"));
+        assertEquals(1 + 16, deliveries(output, "unpayable"));
+    }
+
+    static long deliveries(CapturedOutput output, String order) {
+        return output.getOut().lines().filter(("billing " + order)::equals).count();
     }
 }
