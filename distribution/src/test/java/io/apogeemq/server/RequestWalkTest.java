@@ -60,7 +60,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class RequestWalkTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Path MANUAL = Path.of("..", "docs", "operating", "security.md");
+    private static final Path MANUAL = Path.of("..", "docs", "reference", "permissions.md");
     private static final String TABLES = "### Broker\n";
 
     private static final Credentials ROOT = new Credentials("root", "hush-root");
