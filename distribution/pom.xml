@@ -384,6 +384,28 @@
                 </executions>
             </plugin>
             <plugin>
+                <!-- The commit that the programs print with their version. The file stays empty without Git's data. -->
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>exec-maven-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>commit</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>exec</goal>
+                        </goals>
+                        <configuration>
+                            <executable>sh</executable>
+                            <arguments>
+                                <argument>-c</argument>
+                                <argument>git --git-dir=../.git rev-parse -q --verify HEAD 2>/dev/null | cut -c1-8</argument>
+                            </arguments>
+                            <outputFile>${project.build.directory}/commit.txt</outputFile>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-assembly-plugin</artifactId>
                 <executions>

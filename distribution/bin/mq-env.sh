@@ -35,9 +35,10 @@ APOGEE_HOME=$(cd "$APOGEE_HOME" && pwd -P) # canonical path, by which mqshutdown
 
 # Every program answers --version here, which needs no Java. The version is in the names of our jars.
 if [ "${1:-}" = --version ]; then
+    commit=$(cat "$APOGEE_HOME/lib/commit.txt" 2>/dev/null) || commit=
     for jar in "$APOGEE_HOME"/lib/apogeemq-common-*.jar; do
         version=${jar##*/apogeemq-common-}
-        echo "${0##*/} (ApogeeMQ) ${version%.jar}"
+        echo "${0##*/} (ApogeeMQ) ${version%.jar}${commit:+, commit $commit}"
     done
     exit 0
 fi

@@ -68,6 +68,11 @@
             <fileMode>0644</fileMode>
         </file>
         <file>
+            <source>${project.build.directory}/commit.txt</source>
+            <outputDirectory>lib</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
             <source>${project.build.directory}/ratis-thirdparty-misc-trimmed.jar</source>
             <outputDirectory>lib/controller</outputDirectory>
             <fileMode>0644</fileMode>
