@@ -25,6 +25,7 @@ import io.apogeemq.broker.inspect.InspectFeature;
 import io.apogeemq.broker.lag.LagFeature;
 import io.apogeemq.broker.lock.LockFeature;
 import io.apogeemq.broker.metrics.MetricsFeature;
+import io.apogeemq.broker.offset.ElderGroupsFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.pull.PullFeature;
@@ -142,6 +143,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                     new OffsetFeature(
                             host, state, takeover, topics, groups, before.map(it -> it.offsets));
             Takeover.complete(host);
+            new ElderGroupsFeature(host, topics, offsets, this::nameServers);
 
             // Messages
             replication = new ReplicationFeature(host, this::replicating, leadership, election);

@@ -20,9 +20,15 @@ record PoppingGroup(AdminClient admin, String address) {
 
     /** What there is now. */
     List<PoppedMessage> pop() {
+        return pop("P", PopMessageRequestHeader.FROM_FIRST);
+    }
+
+    /** The same for any group. */
+    List<PoppedMessage> pop(String group, int initMode) {
         var header =
                 new PopMessageRequestHeader(
-                        "P", "Orders", -1, 32, 3_600_000, 0, 0, 0, "", "", false, "", false);
+                        group, "Orders", -1, 32, 3_600_000, 0, 0, initMode, "", "", false, "",
+                        false);
         RemotingCommand answer = call(RequestCode.POP_MESSAGE, header);
         try {
             return answer.code() == 0 ? PoppedMessage.allOf(answer, "any") : List.of();
