@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads when a message is to be delivered. Rejects delayed messages in batches.
+ * Reads when a message is to be delivered.
  *
  * <p>Allocates strings, but few messages have such a property.
  *
@@ -60,18 +60,5 @@ final class DeliveryTime {
         }
         long delay = kind == Treatment.DELAY_SECONDS ? TimeUnit.SECONDS.toMillis(value) : value;
         return delay > Long.MAX_VALUE - now ? Long.MAX_VALUE : now + delay;
-    }
-
-    /**
-     * @throws IllegalMessage if the property delays a message of a batch
-     */
-    void requireNow(Treatment treatment, byte[] text, int start, int nameEnd, int end) {
-        long value = number(text, start, nameEnd, end);
-        boolean isDelayed =
-                treatment == Treatment.DELAY_LEVEL ? value > 0 : dueMillis(treatment, value) > 0;
-        if (isDelayed) {
-            throw IllegalMessage.delayedInBatch(
-                    new String(text, start, nameEnd - start, StandardCharsets.UTF_8));
-        }
     }
 }

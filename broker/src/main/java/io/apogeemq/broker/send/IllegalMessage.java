@@ -37,16 +37,6 @@ final class IllegalMessage extends RuntimeException {
         return new IllegalMessage("the message has no body: send at least one byte");
     }
 
-    static IllegalMessage emptyBodyInBatch(int index) {
-        return new IllegalMessage(
-                "message '" + index + "' of the batch has no body: send at least one byte");
-    }
-
-    static IllegalMessage delayedInBatch(String name) {
-        return new IllegalMessage(
-                "property " + name + " delays a message of a batch: send that message alone");
-    }
-
     static IllegalMessage dueTooLate(long delayMillis, Duration limit) {
         return new IllegalMessage(
                 "timer message illegal, the delay of '"
@@ -59,11 +49,6 @@ final class IllegalMessage extends RuntimeException {
     static IllegalMessage notANumber(String name, String value) {
         return new IllegalMessage(
                 "property " + name + " '" + shortened(value) + "' is not an integer");
-    }
-
-    static IllegalMessage transactionInBatch() {
-        return new IllegalMessage(
-                "a message in the batch has TRAN_MSG=true: send transactional messages one by one");
     }
 
     static IllegalMessage transactionWithoutProperty() {

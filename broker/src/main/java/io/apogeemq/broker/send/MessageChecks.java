@@ -6,6 +6,7 @@ import io.apogeemq.broker.config.TransactionKeys;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.PropertyScanner;
 import io.apogeemq.common.message.SysFlag;
+import io.apogeemq.common.message.TransactionType;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicFilterType;
@@ -89,14 +90,8 @@ final class MessageChecks {
     }
 
     /** Rejects topics whose content the broker itself interprets. */
-    static void requireOpenToClients(String topic, HeaderFields fields, String propertiesField) {
-        boolean isReserved =
-                TopicName.isRetry(topic)
-                        ? originTopic(fields, propertiesField).isEmpty()
-                        : TopicName.isDeadLetter(topic)
-                                || !TopicName.isSendable(topic)
-                                || topic.equals(TopicName.AUTO_CREATE_TEMPLATE);
-        if (isReserved) {
+    static void requireOpenToClients(String topic) {
+        if (!TopicName.isSendable(topic)) {
             throw new RequestRefused(
                     ResponseCode.NO_PERMISSION,
                     "Sending message to topic["
@@ -177,10 +172,12 @@ final class MessageChecks {
     /**
      * The sysFlag to store. It has no transaction bits: half messages are in a queue, too.
      *
-     * @throws IllegalMessage for transaction bits without the property
+     * @throws IllegalMessage for a message that RocketMQ would accept and never deliver
      */
     static int sysFlag(TopicConfig topic, int sent, boolean isTransactional) {
-        if ((sent & SysFlag.TRANSACTION_MASK) != 0 && !isTransactional) {
+        TransactionType type = SysFlag.transactionType(sent);
+        boolean isHeldBack = type == TransactionType.PREPARED || type == TransactionType.ROLLBACK;
+        if (isHeldBack && !isTransactional) {
             throw IllegalMessage.transactionWithoutProperty();
         }
         int kept = sent & PRODUCER_BITS;

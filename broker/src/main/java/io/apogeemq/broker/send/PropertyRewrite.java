@@ -27,6 +27,8 @@ final class PropertyRewrite {
     private static final int USUAL_BYTES = 512;
     private static final byte[] UNIQUE_KEY_NAME = ascii(PropertyKeys.UNIQUE_KEY);
     private static final byte[] DELAY = ascii(PropertyKeys.DELAY);
+    private static final byte[] DELAY_SECONDS = ascii(PropertyKeys.TIMER_DELAY_SEC);
+    private static final byte[] DELAY_MILLIS = ascii(PropertyKeys.TIMER_DELAY_MS);
     private static final byte[] TIMER_OUT = ascii(PropertyKeys.TIMER_OUT_MS);
     private static final byte[] REAL_TOPIC = ascii(PropertyKeys.REAL_TOPIC);
     private static final byte[] REAL_QUEUE_ID = ascii(PropertyKeys.REAL_QUEUE_ID);
@@ -79,6 +81,14 @@ final class PropertyRewrite {
      */
     void rewrite(byte[] text, int offset, int textLength) {
         collect(text, offset, textLength, MessageProperties.MAX_BYTES);
+        boolean hasDelay = timer == Treatment.DELAY_SECONDS || timer == Treatment.DELAY_MILLIS;
+        if (hasDelay
+                && PropertyScanner.find(text, offset, textLength, TIMER_OUT)
+                        != PropertyScanner.NOT_FOUND) {
+            // A received message is sent on. As in RocketMQ, it does not wait a second time.
+            timer = Treatment.KEEP;
+            keep(without(DELAY_SECONDS, DELAY_MILLIS));
+        }
         if (length > MessageProperties.MAX_BYTES) {
             throw IllegalMessage.propertiesTooLong(length);
         }
@@ -90,7 +100,18 @@ final class PropertyRewrite {
      */
     void rewriteDeadLetter(byte[] text, int offset, int textLength) {
         collect(text, offset, textLength, 2 * MessageProperties.MAX_BYTES);
-        byte[] kept = PropertyRoom.trimmedFully(Arrays.copyOf(out, length));
+        keep(PropertyRoom.trimmedFully(without(DELAY))); // the delay is that of a retry
+    }
+
+    private byte[] without(byte[]... unwanted) {
+        byte[] kept = Arrays.copyOf(out, length);
+        for (byte[] name : unwanted) {
+            kept = PropertyScanner.without(kept, name);
+        }
+        return kept;
+    }
+
+    private void keep(byte[] kept) {
         length = kept.length;
         System.arraycopy(kept, 0, out, 0, length);
         uniqueKeyOffset =

@@ -144,7 +144,7 @@ public final class SendProcessor implements RequestProcessor {
                                 new SendScratch(
                                         new PropertyRewrite(
                                                 names, uniqueKeys, deliveryTime, suffix),
-                                        new BatchRewrite(names, deliveryTime, suffix),
+                                        new BatchRewrite(names, suffix),
                                         deduplicator.newClaim()));
     }
 
@@ -160,7 +160,7 @@ public final class SendProcessor implements RequestProcessor {
         try {
             checks.requireWritableBroker();
             ackPolicy.requireReplicas();
-            MessageChecks.requireOpenToClients(header.topic(), fields, propertiesField);
+            MessageChecks.requireOpenToClients(header.topic());
             if (TopicName.isRetry(header.topic())) {
                 MessageChecks.requireLegalName(header.topic());
                 header =

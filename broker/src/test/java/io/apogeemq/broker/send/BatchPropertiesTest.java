@@ -53,7 +53,6 @@ class BatchPropertiesTest {
                                 "TAGS\1t",
                                 "KEYS\1a b",
                                 "Mine\1" + "é".repeat(3000),
-                                "TRAN_MSG\1false",
                                 "DELAY\1",
                                 "CLUSTER",
                                 "\1x",

@@ -129,10 +129,7 @@ class SendAnswersTest {
                 "OFFSET_MOVED_EVENT",
                 "SELF_TEST_TOPIC",
                 "rmq_sys_REVIVE_LOG_SampleCluster",
-                "rmq_sys_wheel_timer",
-                "TBW102",
-                "%DLQ%CG",
-                "%RETRY%CG"
+                "rmq_sys_wheel_timer"
             })
     void refusesTopicsThatTheBrokerInterprets(String topic) {
         Answer answer = broker.send(topic, 0);
@@ -141,6 +138,15 @@ class SendAnswersTest {
         assertTrue(
                 answer.remark().startsWith("Sending message to topic[" + topic + "] is forbidden"),
                 answer.remark());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TBW102", "%DLQ%Own", "%RETRY%Own"})
+    void acceptsWhatApplicationsSendToTheTopicsOfAGroupAndTheTemplate(String topic) {
+        Answer answer = broker.send(topic, 0);
+
+        assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
+        assertEquals(1, broker.pullStored(topic, 0, 0).messages().size());
     }
 
     @Test
@@ -247,7 +253,7 @@ class SendAnswersTest {
         Answer answer = broker.call(RequestCode.SEND_MESSAGE_V2, CommandHeader.EMPTY);
 
         assertEquals(ResponseCode.INVALID_PARAMETER, answer.code());
-        assertTrue(answer.remark().contains("'a'"), answer.remark());
+        assertTrue(answer.remark().contains("'b'"), answer.remark());
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package io.apogeemq.broker.send;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
@@ -83,10 +84,6 @@ class StoredMessagesTest {
         try (BrokerFixture broker = new BrokerFixture(directory)) {
             broker.createTopic("B", 1, 6);
             List<byte[]> bad = new ArrayList<>();
-            bad.add(batchOf("ok", "", "ok", "CLUSTER\1c\2TIMER_DELAY_SEC\1" + "9\2"));
-            bad.add(batchOf("ok", "", "ok", "DELAY\1" + "3\2"));
-            bad.add(batchOf("ok", "", "ok", "TRAN_MSG\1true\2"));
-            bad.add(batchOf("ok", "", "", ""));
             bad.add(new byte[] {0, 0, 0, 1});
             bad.add(
                     new byte[] {
@@ -99,6 +96,49 @@ class StoredMessagesTest {
             }
 
             assertEquals(0, broker.send("B", 0).number("queueOffset"));
+        }
+    }
+
+    @Test
+    void deliversABatchAtOnceWhateverItsMessagesAskFor() {
+        try (BrokerFixture broker = new BrokerFixture(directory)) {
+            broker.createTopic("B", 1, 6);
+
+            for (byte[] batch :
+                    List.of(
+                            batchOf(
+                                    "timer",
+                                    "TIMER_DELAY_SEC\1" + "900\2",
+                                    "level",
+                                    "DELAY\1" + "18\2"),
+                            batchOf("half", "TRAN_MSG\1true\2", "", ""))) {
+                Answer answer = BrokerFixture.get(broker.sendAsync(batchTo("B"), "", batch));
+                assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
+            }
+            broker.restart();
+
+            assertEquals(
+                    List.of(5, 5, 4, 0),
+                    pull(broker, "B", 0, 0, 4).stream().map(it -> it.body().length).toList());
+        }
+    }
+
+    @Test
+    void aDelayedMessageThatIsSentOnDoesNotWaitAgain() {
+        try (BrokerFixture broker = new BrokerFixture(directory)) {
+            broker.createTopic("B", 1, 6);
+            String received = "TIMER_OUT_MS\1" + "5\2UNIQ_KEY\1k\2";
+            long later = System.currentTimeMillis() + 3_600_000;
+
+            broker.send("B", 0, "TIMER_DELIVER_MS\1" + later + "\2" + received);
+            Answer answer = broker.send("B", 0, "TIMER_DELAY_SEC\1" + "3600\2" + received);
+            broker.send("B", 0, "TIMER_DELAY_MS\1" + "3600000\2" + received);
+
+            assertEquals(2, broker.send("B", 0).number("queueOffset"), "a new time counts");
+            assertEquals("k", answer.fields().get("transactionId"));
+            for (MessageExt stored : pull(broker, "B", 0, 0, 3)) {
+                assertFalse(stored.properties().anyName(name -> name.startsWith("TIMER_")));
+            }
         }
     }
 

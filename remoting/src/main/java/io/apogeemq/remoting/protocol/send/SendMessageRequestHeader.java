@@ -90,10 +90,10 @@ public record SendMessageRequestHeader(
     /** Decodes the long names (codes 10 and 324). */
     public static SendMessageRequestHeader readV1(HeaderFields in) {
         return new SendMessageRequestHeader(
-                in.requireString("producerGroup"),
+                in.stringOr("producerGroup", ""),
                 in.requireString("topic"),
-                in.requireString("defaultTopic"),
-                in.requireInt("defaultTopicQueueNums"),
+                in.stringOr("defaultTopic", ""),
+                in.intOr("defaultTopicQueueNums", 0),
                 in.requireInt("queueId"),
                 in.requireInt("sysFlag"),
                 in.requireLong("bornTimestamp"),
@@ -110,10 +110,10 @@ public record SendMessageRequestHeader(
      */
     public static SendMessageRequestHeader readV2(HeaderFields in) {
         return new SendMessageRequestHeader(
-                in.requireString("a"),
+                in.stringOr("a", ""),
                 in.requireString("b"),
-                in.requireString("c"),
-                in.requireInt("d"),
+                in.stringOr("c", ""),
+                in.intOr("d", 0),
                 in.requireInt("e"),
                 in.requireInt("f"),
                 in.requireLong("g"),
