@@ -3,6 +3,7 @@ package io.apogeemq.remoting.protocol.admin;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.Objects;
 
@@ -33,7 +34,7 @@ public record ConsumeMessageDirectlyResult(
         return new ConsumeMessageDirectlyResult(
                 in.booleanOr("order", false),
                 in.booleanOr("autoCommit", true),
-                in.requireString("consumeResult"),
+                WireEnum.CONSUME_RESULT.nameOf(in.requireString("consumeResult")),
                 in.stringOr("remark", ""),
                 in.longOr("spentTimeMills", 0));
     }

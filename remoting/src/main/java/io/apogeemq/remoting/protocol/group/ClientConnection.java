@@ -3,6 +3,7 @@ package io.apogeemq.remoting.protocol.group;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireEnum;
 import java.util.Objects;
 
 /**
@@ -27,7 +28,7 @@ public record ClientConnection(
         return new ClientConnection(
                 in.stringOr("clientAddr", ""),
                 in.stringOr("clientId", ""),
-                in.stringOr("language", "OTHER"),
+                WireEnum.LANGUAGE.nameOr(in, "language", "OTHER"),
                 in.intOr("version", 0));
     }
 

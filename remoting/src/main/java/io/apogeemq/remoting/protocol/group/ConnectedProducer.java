@@ -3,6 +3,7 @@ package io.apogeemq.remoting.protocol.group;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireEnum;
 import java.util.Objects;
 
 /**
@@ -28,7 +29,7 @@ public record ConnectedProducer(
         return new ConnectedProducer(
                 in.stringOr("clientId", ""),
                 in.stringOr("remoteIP", ""),
-                in.stringOr("language", ""),
+                WireEnum.LANGUAGE.nameOr(in, "language", ""),
                 in.intOr("version", 0),
                 in.longOr("lastUpdateTimestamp", 0));
     }

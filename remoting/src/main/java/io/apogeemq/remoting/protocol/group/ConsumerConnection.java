@@ -7,6 +7,7 @@ import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.JsonValue;
+import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import java.util.List;
@@ -43,9 +44,9 @@ public record ConsumerConnection(
                         .toMap(
                                 JsonValue::asString,
                                 value -> SubscriptionData.read(value.asObject())),
-                ConsumeType.parse(in.stringOr("consumeType", "")),
-                MessageModel.parse(in.stringOr("messageModel", "")),
-                ConsumeFrom.parse(in.stringOr("consumeFromWhere", "")));
+                ConsumeType.parse(WireEnum.CONSUME_TYPE.nameOr(in, "consumeType", "")),
+                MessageModel.parse(WireEnum.MESSAGE_MODEL.nameOr(in, "messageModel", "")),
+                ConsumeFrom.parse(WireEnum.CONSUME_FROM.nameOr(in, "consumeFromWhere", "")));
     }
 
     @Override

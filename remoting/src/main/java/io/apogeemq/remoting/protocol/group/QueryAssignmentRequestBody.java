@@ -4,6 +4,7 @@ import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.Objects;
 
@@ -35,7 +36,7 @@ public record QueryAssignmentRequestBody(
                 in.requireString("consumerGroup"),
                 in.requireString("clientId"),
                 in.stringOr("strategyName", "AVG"),
-                MessageModel.parse(in.stringOr("messageModel", "")));
+                MessageModel.parse(WireEnum.MESSAGE_MODEL.nameOr(in, "messageModel", "")));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.MessageQueueJson;
 import java.util.List;
@@ -36,7 +37,7 @@ public record QueryAssignmentResponseBody(
         public static Assignment read(JsonObject in) {
             return new Assignment(
                     MessageQueueJson.read(in.requireObject("messageQueue")),
-                    in.stringOr("mode", PULL));
+                    WireEnum.REQUEST_MODE.nameOr(in, "mode", PULL));
         }
 
         @Override

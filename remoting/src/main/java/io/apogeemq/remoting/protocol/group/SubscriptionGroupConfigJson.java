@@ -7,6 +7,7 @@ import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.JsonValue;
+import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.json.WireJson;
 
 /**
@@ -60,7 +61,7 @@ public final class SubscriptionGroupConfigJson {
     }
 
     private static GroupRetryPolicy readPolicy(JsonObject in) {
-        if (EXPONENTIAL.equals(in.stringOr("type", ""))) {
+        if (EXPONENTIAL.equals(WireEnum.RETRY_POLICY.nameOr(in, "type", ""))) {
             JsonObject waits = in.objectOrEmpty("exponentialRetryPolicy");
             return new GroupRetryPolicy.Exponential(
                     waits.longOr("initial", 5_000),

@@ -6,6 +6,7 @@ import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireEnum;
 import java.util.List;
 import java.util.Objects;
 
@@ -34,9 +35,9 @@ public record ConsumerData(
     public static ConsumerData read(JsonObject in) {
         return new ConsumerData(
                 in.requireString("groupName"),
-                ConsumeType.parse(in.stringOr("consumeType", "")),
-                MessageModel.parse(in.stringOr("messageModel", "")),
-                ConsumeFrom.parse(in.stringOr("consumeFromWhere", "")),
+                ConsumeType.parse(WireEnum.CONSUME_TYPE.nameOr(in, "consumeType", "")),
+                MessageModel.parse(WireEnum.MESSAGE_MODEL.nameOr(in, "messageModel", "")),
+                ConsumeFrom.parse(WireEnum.CONSUME_FROM.nameOr(in, "consumeFromWhere", "")),
                 in.arrayOrEmpty("subscriptionDataSet").toObjects(SubscriptionData::read),
                 in.booleanOr("unitMode", false));
     }

@@ -3,6 +3,7 @@ package io.apogeemq.remoting.protocol.offset;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.json.WireEnum;
 import java.util.Objects;
 
 /**
@@ -36,7 +37,7 @@ public record SearchOffsetRequestHeader(
                 in.requireString("topic"),
                 in.requireInt("queueId"),
                 in.requireLong("timestamp"),
-                Boundary.parse(in.stringOr("boundaryType", "")));
+                Boundary.parse(WireEnum.BOUNDARY.nameOf(in.stringOr("boundaryType", ""))));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.json.WireJson;
 
 /**
@@ -29,7 +30,7 @@ public record RequestMode(String topic, String consumerGroup, Mode mode, int pop
     }
 
     public static RequestMode read(JsonObject in) {
-        String mode = in.stringOr("mode", Mode.PULL.name());
+        String mode = WireEnum.REQUEST_MODE.nameOr(in, "mode", Mode.PULL.name());
         if (!mode.equals(Mode.PULL.name()) && !mode.equals(Mode.POP.name())) {
             throw new MqException(
                     ErrorCategory.CALLER, "mode '" + mode + "' is not known: use PULL or POP");

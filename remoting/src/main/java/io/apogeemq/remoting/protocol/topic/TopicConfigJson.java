@@ -6,6 +6,7 @@ import io.apogeemq.common.topic.TopicFilterType;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.json.WireJson;
 
 /**
@@ -56,7 +57,7 @@ public final class TopicConfigJson {
                 in.intOr("readQueueNums", TopicConfig.DEFAULT_QUEUE_NUMS),
                 in.intOr("writeQueueNums", TopicConfig.DEFAULT_QUEUE_NUMS),
                 in.intOr("perm", QueuePermission.READ_WRITE),
-                TopicFilterType.parse(in.stringOr("topicFilterType", "")),
+                TopicFilterType.parse(WireEnum.TOPIC_FILTER_TYPE.nameOr(in, "topicFilterType", "")),
                 in.intOr("topicSysFlag", 0),
                 in.booleanOr("order", false),
                 in.objectOrEmpty("attributes").toTexts());
