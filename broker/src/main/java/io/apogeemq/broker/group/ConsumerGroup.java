@@ -113,6 +113,12 @@ public final class ConsumerGroup {
         return consumeFrom;
     }
 
+    /** Where one member begins; the group's setting if the connection has sent no heartbeat yet. */
+    public ConsumeFrom consumeFrom(Connection connection) {
+        ConsumerMember member = members.get(connection);
+        return member == null ? consumeFrom : member.data().consumeFromWhere();
+    }
+
     /** The distinct client ids of the members, sorted. */
     public List<String> clientIds() {
         TreeSet<String> ids = new TreeSet<>();

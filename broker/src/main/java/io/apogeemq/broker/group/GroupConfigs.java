@@ -123,8 +123,13 @@ public final class GroupConfigs implements StateTable {
         return present != null ? present : create(group);
     }
 
+    /** Whether a group of this name may be created on first use. */
+    public boolean mayCreate(String group) {
+        return autoCreates.getAsBoolean() && GroupName.problem(group).isEmpty();
+    }
+
     private SubscriptionGroupConfig create(String group) {
-        if (!autoCreates.getAsBoolean() || GroupName.problem(group).isPresent()) {
+        if (!mayCreate(group)) {
             return null;
         }
         if (groups.size() >= MAX_GROUPS) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.ConsumerGroups;
+import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.pull.PullMessageRequestHeader;
@@ -51,7 +52,13 @@ public final class ClientOffsets {
 
     /** The committed offset for a client that may be taking the queue, or {@link ConsumerOffsets#NO_OFFSET}. */
     long query(String group, String topic, int queueId, Connection client) {
-        noteReader(group, topic, queueId, client);
+        QueuePosition position = offsets.position(group, topic, queueId);
+        if (position != null) {
+            if (!position.isHeldBy(client.remoteAddress())) { // else it may have fetched messages
+                position.inform(client.remoteAddress());
+            }
+            position.readBy(client.remoteAddress());
+        }
         return offsets.committed(group, topic, queueId);
     }
 
@@ -78,6 +85,11 @@ public final class ClientOffsets {
     CommitResult commit(
             UpdateConsumerOffsetRequestHeader commit, Connection client, boolean awaitsAnswer) {
         String group = commit.consumerGroup();
+        if (commit.commitOffset() == ConsumerOffsets.NO_OFFSET
+                && offsets.committed(group, commit.topic(), commit.queueId())
+                        == ConsumerOffsets.NO_OFFSET) {
+            return CommitResult.STORED; // the client has no offset, and neither has the group
+        }
         CommitResult result =
                 advance(group, commit.topic(), commit.queueId(), commit.commitOffset(), client);
         if (result != CommitResult.STALE) {
@@ -98,22 +110,60 @@ public final class ClientOffsets {
         return result;
     }
 
-    /** The target of a reset that a client at this offset has yet to follow, or {@link ConsumerOffsets#NO_OFFSET}. */
-    public long resetTarget(
-            String group, String topic, int queueId, long offset, Connection client) {
-        QueuePosition position = offsets.position(group, topic, queueId);
+    /**
+     * The target of a reset that this pull must be answered with, or {@link
+     * ConsumerOffsets#NO_OFFSET}. The client counts as told from now on.
+     */
+    public long resetTarget(PullMessageRequestHeader pull, Connection client) {
+        QueuePosition position =
+                offsets.position(pull.consumerGroup(), pull.topic(), pull.queueId());
         if (position == null) {
             return ConsumerOffsets.NO_OFFSET;
         }
-        boolean wasPending = position.isResetPending();
-        long target = position.redirect(offset);
-        if (wasPending && target == ConsumerOffsets.NO_OFFSET) {
+        BroadcastReset ofMembers = position.broadcastReset();
+        if (!ofMembers.isComplete()) {
+            long target =
+                    ofMembers.redirect(
+                            pull.queueOffset(), client, consumers.find(pull.consumerGroup()));
+            if (target != ConsumerOffsets.NO_OFFSET) {
+                return target;
+            }
+            position.inform(client.remoteAddress());
+        }
+        if (!position.isResetPending()) {
+            return ConsumerOffsets.NO_OFFSET;
+        }
+        if (hasNothingFetched(pull)) {
+            position.inform(client.remoteAddress());
+        }
+        long target = position.redirect(pull.queueOffset(), client.remoteAddress());
+        if (target == ConsumerOffsets.NO_OFFSET) {
             offsets.noteChange();
         }
-        BroadcastReset reset = position.broadcastReset();
-        return target != ConsumerOffsets.NO_OFFSET || reset.isComplete()
-                ? target
-                : reset.redirect(offset, client, consumers.find(group));
+        return target;
+    }
+
+    private static boolean hasNothingFetched(PullMessageRequestHeader pull) {
+        return PullSysFlag.has(pull.sysFlag(), PullSysFlag.COMMIT_OFFSET)
+                && pull.commitOffset() == pull.queueOffset();
+    }
+
+    /** Whether there is a reset that the client may have to follow. Changes nothing. */
+    public boolean isResetDue(PullMessageRequestHeader pull, Connection client) {
+        QueuePosition position =
+                offsets.position(pull.consumerGroup(), pull.topic(), pull.queueId());
+        if (position == null) {
+            return false;
+        }
+        BroadcastReset ofMembers = position.broadcastReset();
+        return position.isResetPending()
+                || (!ofMembers.isComplete()
+                        && ofMembers.awaits(client, consumers.find(pull.consumerGroup())));
+    }
+
+    /** Whether a client without an offset wants to begin at a time, which only it knows. */
+    boolean beginsAtATime(String group, Connection client) {
+        return consumers.find(group).consumeFrom(client) == ConsumeFrom.CONSUME_FROM_TIMESTAMP;
     }
 
     /** Commits an offset, forwards only. */
@@ -127,13 +177,6 @@ public final class ClientOffsets {
             return CommitResult.REFUSED_BEYOND_END;
         }
         return offsets.commit(group, topic, queueId, offset, client.remoteAddress());
-    }
-
-    private void noteReader(String group, String topic, int queueId, Connection client) {
-        QueuePosition position = offsets.position(group, topic, queueId);
-        if (position != null) {
-            position.readBy(client.remoteAddress());
-        }
     }
 
     private static boolean isDeliberate(

@@ -111,6 +111,20 @@ public final class ConsumerOffsets {
         }
     }
 
+    /** Records that a pull's filter wanted nothing from one offset to another, for display only. */
+    public void recordPassed(String group, String topic, int queueId, long from, long to) {
+        QueuePosition position = position(group, topic, queueId);
+        if (position != null) {
+            position.passed(from, to);
+        }
+    }
+
+    /** The committed offset, moved past the messages that the group's pulls did not want; or {@link #NO_OFFSET}. */
+    public long firstWanted(String group, String topic, int queueId) {
+        QueuePosition position = position(group, topic, queueId);
+        return position == null ? NO_OFFSET : position.firstWanted();
+    }
+
     /** The position of the last pull, or {@link #NO_OFFSET}. */
     public long pulled(String group, String topic, int queueId) {
         QueuePosition position = position(group, topic, queueId);
@@ -119,7 +133,7 @@ public final class ConsumerOffsets {
 
     /**
      * Resets the offset of a group in either direction. Clients may commit their old offset for another
-     * ten seconds; such commits are ignored until one of them reads or commits exactly at the new offset.
+     * ten seconds; such commits are ignored until one of them has learned of the new offset, and reads or commits there.
      *
      * @param broadcasting the members that must each follow the reset
      */

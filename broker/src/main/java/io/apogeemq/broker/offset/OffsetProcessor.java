@@ -7,6 +7,7 @@ import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.offset.GetEarliestMsgStoretimeRequestHeader;
@@ -80,10 +81,7 @@ public final class OffsetProcessor {
             reply.fail(
                     ResponseCode.QUERY_NOT_FOUND,
                     "Not found, do not set to zero, maybe this group boot first");
-        } else if (!reply.handOver(
-                request,
-                executor,
-                (kept, same) -> answerFirst(header.topic(), header.queueId(), same))) {
+        } else if (!reply.handOver(request, executor, (kept, same) -> answerFirst(header, same))) {
             reply.fail(
                     ResponseCode.SYSTEM_BUSY,
                     "[OVERLOAD]system busy: too many queries are queued, try again later");
@@ -94,12 +92,22 @@ public final class OffsetProcessor {
      * Start of a group without an offset: the end of an empty queue, or its first message if that
      * still exists and is recent. Otherwise the client decides. If it also did so for an empty
      * queue, it would query the end in a second request and miss messages that arrive in between.
+     *
+     * <p>A client that begins at a time looks that up itself, except in a retry topic: there it would
+     * begin at the end.
      */
-    private void answerFirst(String topic, int queueId, Reply reply) {
+    private void answerFirst(QueryConsumerOffsetRequestHeader asked, Reply reply) {
+        String topic = asked.topic();
+        int queueId = asked.queueId();
+        boolean looksUp =
+                !TopicName.isRetry(topic)
+                        && offsets.beginsAtATime(asked.consumerGroup(), reply.connection());
         long begin = store.minOffset(topic, queueId);
         if (begin == store.maxOffset(topic, queueId) && isQueue(topic, queueId)) {
             answer(reply, begin);
-        } else if (begin == store.firstOffset(topic, queueId) && isYoung(topic, queueId, begin)) {
+        } else if (!looksUp
+                && begin == store.firstOffset(topic, queueId)
+                && isYoung(topic, queueId, begin)) {
             answer(reply, begin);
         } else {
             reply.fail(
@@ -131,7 +139,9 @@ public final class OffsetProcessor {
             reply.fail(ResponseCode.TOPIC_NOT_EXIST, "Topic " + header.topic() + " not exist!");
             return;
         }
-        if (!hasQueue(topic.get(), header.queueId())) {
+        // Consumers commit once more when they give up a queue that was removed from the topic.
+        if (!hasQueue(topic.get(), header.queueId())
+                && !store.hasQueue(header.topic(), header.queueId())) {
             reply.fail(
                     ResponseCode.INVALID_PARAMETER,
                     "queueId '"

@@ -87,7 +87,9 @@ public final class OffsetReset {
     }
 
     public void cloneGroup(RemotingCommand request, Reply reply) {
-        apply(planClone(request), reply);
+        ResetPlan plan = planClone(request);
+        groups.findOrCreate(plan.group());
+        apply(plan, reply);
     }
 
     public void previewClone(RemotingCommand request, Reply reply) {
@@ -97,14 +99,17 @@ public final class OffsetReset {
     private ResetPlan planReset(RemotingCommand request) {
         var header = ResetOffsetRequestHeader.read(request.fields());
         TopicConfig topic = requireTopic(header.topic());
+        requireGroup(header.group());
         ResetPlan plan = newPlan(header.group());
+        boolean maySkip =
+                header.force() || (header.queueId() != ALL_QUEUES && header.offset() >= 0);
         targets(header, topic)
                 .forEach(
                         (queueId, target) ->
                                 plan.move(
                                         new MessageQueue(header.topic(), brokerName, queueId),
                                         target,
-                                        header.force()));
+                                        maySkip));
         return plan;
     }
 
@@ -167,6 +172,9 @@ public final class OffsetReset {
     private ResetPlan planClone(RemotingCommand request) {
         var header = CloneGroupOffsetRequestHeader.read(request.fields());
         requireSource(header);
+        if (!groups.mayCreate(header.destGroup())) {
+            requireGroup(header.destGroup());
+        }
         ResetPlan plan = newPlan(header.destGroup());
         for (TopicConfig topic : clonedTopics(header)) {
             String name = topic.topicName();
@@ -215,7 +223,6 @@ public final class OffsetReset {
     }
 
     private ResetPlan newPlan(String group) {
-        requireGroup(group);
         return new ResetPlan(offsets, store, group, consumers.find(group).isBroadcasting());
     }
 

@@ -24,15 +24,31 @@ final class QueuePosition {
         try {
             MethodHandles.Lookup lookup = MethodHandles.lookup();
             COMMITTED = lookup.findVarHandle(QueuePosition.class, "committed", long.class);
-            PENDING_RESET = lookup.findVarHandle(QueuePosition.class, "pendingReset", long.class);
+            PENDING_RESET = lookup.findVarHandle(QueuePosition.class, "pendingReset", Reset.class);
         } catch (ReflectiveOperationException e) {
             throw new ExceptionInInitializerError(e);
         }
     }
 
+    /** Offsets in which pulls have found nothing that their filter wants. */
+    private record Passed(long from, long to) {
+        static final Passed NONE = new Passed(0, 0);
+    }
+
+    /** A reset that no consumer has followed yet. */
+    private static final class Reset {
+        final long target;
+        volatile SocketAddress informed = NO_CLIENT; // the last client that was given the target
+
+        Reset(long target) {
+            this.target = target;
+        }
+    }
+
     private volatile long committed = ConsumerOffsets.NO_OFFSET;
-    private volatile long pendingReset = ConsumerOffsets.NO_OFFSET;
+    private volatile Reset pendingReset; // null: none
     private volatile long pulled = ConsumerOffsets.NO_OFFSET;
+    private volatile Passed passed = Passed.NONE;
     private volatile long skippedFrom = NOTHING_SKIPPED; // by resets, until the group moves
     private volatile int resets; // only compared, so an increment may be lost
     private volatile BroadcastReset broadcastReset = BroadcastReset.NONE;
@@ -53,6 +69,21 @@ final class QueuePosition {
 
     void pulled(long nextOffset) {
         pulled = nextOffset;
+        if (nextOffset <= passed.to) { // a new filter wants some of them
+            passed = Passed.NONE;
+        }
+    }
+
+    void passed(long from, long to) {
+        Passed before = passed;
+        passed = new Passed(before.to == from ? before.from : from, to);
+    }
+
+    /** The committed offset, or the end of the unwanted messages that follow it. */
+    long firstWanted() {
+        long offset = committed;
+        Passed known = passed;
+        return offset >= known.from && offset < known.to ? known.to : offset;
     }
 
     int resets() {
@@ -71,9 +102,7 @@ final class QueuePosition {
 
     /** A read below the target of a reset that was followed is a seek. */
     void readAt(long offset) {
-        if (skippedFrom != NOTHING_SKIPPED
-                && pendingReset == ConsumerOffsets.NO_OFFSET
-                && offset < committed) {
+        if (skippedFrom != NOTHING_SKIPPED && pendingReset == null && offset < committed) {
             skippedFrom = NOTHING_SKIPPED;
         }
     }
@@ -96,8 +125,9 @@ final class QueuePosition {
     CommitResult commit(long offset, SocketAddress client, boolean mayGoBack) {
         while (true) {
             long now = committed;
-            if (redirect(offset) != ConsumerOffsets.NO_OFFSET) {
-                return CommitResult.RESET_PENDING;
+            Reset reset = pendingReset;
+            if (reset != null && !follow(reset, offset, client)) {
+                return offset == reset.target ? CommitResult.STORED : CommitResult.RESET_PENDING;
             }
             if (offset < now && !mayGoBack) {
                 return CommitResult.STALE;
@@ -119,11 +149,12 @@ final class QueuePosition {
 
     OffsetRow.Cell toCell(int queueId) {
         long offset = committed;
-        return new OffsetRow.Cell(queueId, offset, pendingReset == offset);
+        Reset reset = pendingReset;
+        return new OffsetRow.Cell(queueId, offset, reset != null && reset.target == offset);
     }
 
     boolean isResetPending() {
-        return pendingReset != ConsumerOffsets.NO_OFFSET;
+        return pendingReset != null;
     }
 
     /** Whether consumers have done something that the journal lacks. */
@@ -141,7 +172,7 @@ final class QueuePosition {
         if (isReset) {
             reset(offset, BroadcastReset.NONE);
         } else {
-            pendingReset = ConsumerOffsets.NO_OFFSET;
+            pendingReset = null;
             long now;
             do {
                 now = committed;
@@ -151,27 +182,46 @@ final class QueuePosition {
         recorded(offset, isReset);
     }
 
-    /** Resets the offset; consumers are redirected until one reads or commits exactly there. */
+    /** Resets the offset; consumers are redirected until one has learned of it, and reads or commits there. */
     void reset(long offset, BroadcastReset ofMembers) {
         int before = resets;
         resets = before + 1;
         broadcastReset = ofMembers;
-        pendingReset = offset;
+        pendingReset = new Reset(offset);
         skippedFrom = Math.min(skippedFrom, committed);
         committed = offset;
         pulled = ConsumerOffsets.NO_OFFSET;
+        passed = Passed.NONE;
+    }
+
+    /** Notes that a client has nothing left from before a pending reset, so it need not be told. */
+    void inform(SocketAddress client) {
+        Reset reset = pendingReset;
+        if (reset != null) {
+            reset.informed = client;
+        }
     }
 
     /**
-     * The target of a pending reset for a consumer at {@code offset}; reaching the target completes
-     * the reset.
+     * The target of a pending reset, which the caller must tell the client, or {@link
+     * ConsumerOffsets#NO_OFFSET}. A client that happens to read at the target is told as well: it
+     * must drop what it has fetched.
      */
-    long redirect(long offset) {
-        long reset = pendingReset;
-        if (reset == offset && reset != ConsumerOffsets.NO_OFFSET) {
-            PENDING_RESET.compareAndSet(this, reset, ConsumerOffsets.NO_OFFSET);
+    long redirect(long offset, SocketAddress client) {
+        Reset reset = pendingReset;
+        if (reset == null || follow(reset, offset, client)) {
             return ConsumerOffsets.NO_OFFSET;
         }
-        return reset;
+        reset.informed = client;
+        return reset.target;
+    }
+
+    /** Completes the reset if a client that knows of it, or the broker itself, is at its target. */
+    private boolean follow(Reset reset, long offset, SocketAddress client) {
+        if (offset != reset.target || !(client == NO_CLIENT || client.equals(reset.informed))) {
+            return false;
+        }
+        PENDING_RESET.compareAndSet(this, reset, (Reset) null);
+        return true;
     }
 }

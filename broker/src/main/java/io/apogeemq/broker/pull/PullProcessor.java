@@ -195,7 +195,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         String topic = pull.header().topic();
         int queueId = pull.header().queueId();
         long offset = pull.header().queueOffset();
-        long target = resetTarget(pull);
+        long target = clients.resetTarget(pull.header(), pull.reply().connection());
         if (target == ConsumerOffsets.NO_OFFSET) {
             target = truncation.redirect(group, topic, queueId, offset, pull.reply().connection());
         }
@@ -210,16 +210,6 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
                                 store.minOffset(topic, queueId),
                                 store.maxOffset(topic, queueId)));
         return true;
-    }
-
-    private long resetTarget(Pull pull) {
-        ReadRequest read = pull.read();
-        return clients.resetTarget(
-                pull.header().consumerGroup(),
-                read.topic(),
-                read.queueId(),
-                read.queueOffset(),
-                pull.reply().connection());
     }
 
     private void read(Pull pull, boolean mayWait) {
@@ -266,7 +256,21 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     }
 
     private void readAndAnswer(Pull pull, boolean mayWait, boolean mayBlock) {
-        answer(pull, store.read(pull.read()), mayWait, mayBlock);
+        answer(pull, readStore(pull), mayWait, mayBlock);
+    }
+
+    private ReadResult readStore(Pull pull) {
+        ReadRequest read = pull.read();
+        ReadResult result = store.read(read);
+        if (result instanceof ReadResult.NoMatchUntil none) {
+            offsets.recordPassed(
+                    pull.header().consumerGroup(),
+                    read.topic(),
+                    read.queueId(),
+                    read.queueOffset(),
+                    none.nextOffset());
+        }
+        return result;
     }
 
     private void answer(Pull pull, ReadResult result, boolean mayWait, boolean mayBlock) {
@@ -393,7 +397,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     public boolean hasAnswer(Pull pull) {
         ReadRequest read = pull.read();
         return store.maxOffset(read.topic(), read.queueId()) > read.queueOffset()
-                || resetTarget(pull) != ConsumerOffsets.NO_OFFSET;
+                || clients.isResetDue(pull.header(), pull.reply().connection());
     }
 
     @Override
@@ -430,7 +434,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
 
     /** Only the properties tell whether the pull wants what woke it; if not, it waits on behind it. */
     private void readArrived(Pull pull, Duration left) {
-        ReadResult result = store.read(pull.read());
+        ReadResult result = readStore(pull);
         if (result instanceof ReadResult.NoMatchUntil none
                 && none.nextOffset() == none.maxOffset()) {
             park(pull.with(none.nextOffset(), pull.read().filter()), result, left);

@@ -63,10 +63,12 @@ class ConsumerOffsetsTest {
         offsets.reset("G", "T", 0, 100, List.of());
 
         assertEquals(CommitResult.RESET_PENDING, offsets.commit("G", "T", 0, 600));
-        assertEquals(100, offsets.position("G", "T", 0).redirect(500));
+        assertEquals(100, offsets.position("G", "T", 0).redirect(500, QueuePosition.NO_CLIENT));
         assertEquals(CommitResult.RESET_PENDING, offsets.commit("G", "T", 0, 600));
         assertEquals(100, offsets.committed("G", "T", 0));
-        assertEquals(ConsumerOffsets.NO_OFFSET, offsets.position("G", "T", 0).redirect(100));
+        assertEquals(
+                ConsumerOffsets.NO_OFFSET,
+                offsets.position("G", "T", 0).redirect(100, QueuePosition.NO_CLIENT));
         assertEquals(CommitResult.STORED, offsets.commit("G", "T", 0, 101));
     }
 
@@ -78,7 +80,9 @@ class ConsumerOffsetsTest {
 
         assertEquals(CommitResult.STORED, offsets.commit("G", "T", 0, 100));
 
-        assertEquals(ConsumerOffsets.NO_OFFSET, offsets.position("G", "T", 0).redirect(101));
+        assertEquals(
+                ConsumerOffsets.NO_OFFSET,
+                offsets.position("G", "T", 0).redirect(101, QueuePosition.NO_CLIENT));
         assertEquals(CommitResult.STORED, offsets.commit("G", "T", 0, 101));
     }
 
@@ -177,7 +181,8 @@ class ConsumerOffsetsTest {
             if (step.isReset) {
                 long target = Math.abs(step.offset);
                 tested.reset(step.group, "T", step.queueId, target, List.of());
-                tested.position(step.group, "T", step.queueId).redirect(target);
+                tested.position(step.group, "T", step.queueId)
+                        .redirect(target, QueuePosition.NO_CLIENT);
                 model.put(key, target);
             } else {
                 tested.commit(step.group, "T", step.queueId, step.offset);

@@ -185,6 +185,104 @@ class GroupPositionTest {
         assertEquals(6, committed(), "after a seek");
     }
 
+    @ParameterizedTest
+    @EnumSource(MessageModel.class)
+    void aConsumerThatHasFetchedTheBacklogIsToldToSkipIt(MessageModel model) {
+        Client consumer = new Client().join("a", CONSUME_PASSIVELY, model);
+        consumer.commit(0);
+        consumer.pull(0);
+
+        resetTo(END);
+        consumer.query("T");
+
+        assertMovedTo(END, consumer.pull(END));
+        assertEquals(ResponseCode.PULL_NOT_FOUND, consumer.pull(END).code(), "told once");
+    }
+
+    @Test
+    void aWaitingPullAtTheTargetIsToldToo() {
+        CompletableFuture<Answer> waiting = broker.pullWaiting("T", 0, END, 60_000, "*");
+        await().until(() -> broker.parkedPulls() == 1);
+
+        resetTo(END);
+
+        assertMovedTo(END, BrokerFixture.get(waiting));
+    }
+
+    @Test
+    void aConsumerThatIsStuckAtTheTargetReadsAgainFromThere() {
+        Client consumer = new Client().join("a", CONSUME_PASSIVELY, CLUSTERING);
+        consumer.pull(2);
+
+        resetTo(2);
+        consumer.commit(2);
+
+        assertMovedTo(2, consumer.pull(END));
+    }
+
+    /** Being told costs a client of 4.9 at least ten seconds. */
+    @Test
+    void aConsumerWithNothingToDropIsNotTold() {
+        new Client().commit(1);
+        resetTo(0);
+        assertEquals(END, new Client().pull(0, PullSysFlag.COMMIT_OFFSET).messages().size());
+
+        resetTo(2);
+        Client starting = new Client();
+        assertEquals(
+                END - 2, starting.pull(starting.query("T").number("offset")).messages().size());
+    }
+
+    @Test
+    void anExplicitOffsetNeedsNoForce() {
+        new Client().commit(1);
+        for (long offset : new long[] {3, 5}) {
+            broker.call(
+                    RequestCode.INVOKE_BROKER_TO_RESET_OFFSET,
+                    new ResetOffsetRequestHeader("T", "CG", 0, offset, 0, false));
+
+            assertEquals(offset, committed());
+        }
+    }
+
+    @Test
+    void aNewGroupThatBeginsAtATimeLooksItUpItself() {
+        Client consumer =
+                new Client()
+                        .join(
+                                "a",
+                                CONSUME_PASSIVELY,
+                                CLUSTERING,
+                                ConsumeFrom.CONSUME_FROM_TIMESTAMP);
+        broker.createTopic("%RETRY%CG", 1, 6);
+        assertEquals("", broker.send("%RETRY%CG", 0, "RETRY_TOPIC\u0001T\u0002").remark());
+        broker.awaitVisible("%RETRY%CG", 0, 1);
+
+        assertEquals(ResponseCode.QUERY_NOT_FOUND, consumer.query("T").code());
+        assertEquals(0, consumer.query("%RETRY%CG").number("offset"), "no retry is skipped");
+    }
+
+    /** -1 is what clients keep for a queue in which they have consumed nothing. */
+    @Test
+    void aCommitOfNoOffsetSucceedsUnlessItWouldEraseOne() {
+        assertEquals(ResponseCode.SUCCESS, broker.call(update(-1)).code());
+        broker.call(update(4));
+
+        assertEquals(ResponseCode.INVALID_PARAMETER, broker.call(update(-1)).code());
+        assertEquals(4, committed());
+    }
+
+    @Test
+    void theLastCommitInARemovedQueueCounts() {
+        send(1, 3);
+        broker.createTopic("T", 1, 6);
+
+        var last = new UpdateConsumerOffsetRequestHeader("CG", "T", 1, 3);
+        assertEquals(0, broker.call(RequestCode.UPDATE_CONSUMER_OFFSET, last).code());
+
+        assertEquals(3, query(1).number("offset"));
+    }
+
     @Test
     void aResetWakesAWaitingPull() {
         CompletableFuture<Answer> waiting = broker.pullWaiting("T", 0, END, 60_000, "*");
@@ -215,6 +313,7 @@ class GroupPositionTest {
         Client first = broadcasting("a");
         Client second = broadcasting("b");
         resetTo(2);
+        first.pull(END);
         first.pull(2);
 
         second.connection.close();
@@ -283,17 +382,14 @@ class GroupPositionTest {
         }
 
         Client join(String id, ConsumeType type, MessageModel model) {
+            return join(id, type, model, ConsumeFrom.CONSUME_FROM_LAST_OFFSET);
+        }
+
+        Client join(String id, ConsumeType type, MessageModel model, ConsumeFrom from) {
             var all =
                     new SubscriptionData(
                             "T", "*", SubscriptionData.TAG, 1, Set.of(), Set.of(), false);
-            var data =
-                    new ConsumerData(
-                            "CG",
-                            type,
-                            model,
-                            ConsumeFrom.CONSUME_FROM_LAST_OFFSET,
-                            List.of(all),
-                            false);
+            var data = new ConsumerData("CG", type, model, from, List.of(all), false);
             byte[] body = new HeartbeatData(id, List.of(), List.of(data), 0, false).toJson();
             var heartbeat =
                     RemotingCommand.request(RequestCode.HEART_BEAT, CommandHeader.EMPTY, body);
@@ -305,6 +401,13 @@ class GroupPositionTest {
         void commit(long offset) {
             connection.oneway(broker.address(), update(offset));
             roundTrip();
+        }
+
+        Answer query(String topic) {
+            return call(
+                    RemotingCommand.request(
+                            RequestCode.QUERY_CONSUMER_OFFSET,
+                            new QueryConsumerOffsetRequestHeader("CG", topic, 0, true)));
         }
 
         Answer pull(long offset) {

@@ -187,7 +187,7 @@ class OffsetRequestsTest {
     void resetsForwardOnlyWithForce() {
         commit("T", 0, 2);
 
-        var gentle = new ResetOffsetRequestHeader("T", "G", 0, 5, -1, false);
+        var gentle = new ResetOffsetRequestHeader("T", "G", 0, -1, -1, false);
         var forced = new ResetOffsetRequestHeader("T", "G", 0, 5, -1, true);
         var outside = new ResetOffsetRequestHeader("T", "G", 0, MESSAGES + 1, -1, true);
 

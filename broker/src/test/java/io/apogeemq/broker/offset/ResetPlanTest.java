@@ -68,11 +68,11 @@ class ResetPlanTest {
     void withoutForceAGroupOnlyGoesBack() {
         assertEquals(
                 List.of("T0 1>1 +0 -0"),
-                moves(RESET, new ResetOffsetRequestHeader("T", "CG", 0, 3, -1, false)));
+                moves(RESET, new ResetOffsetRequestHeader("T", "CG", 0, -1, -1, false)));
         assertEquals(
-                List.of("T1 4>3 +0 -1"),
-                moves(RESET, new ResetOffsetRequestHeader("T", "CG", 1, 3, -1, false)));
-        assertEquals(List.of(1L, 3L, 0L), offsets());
+                List.of("T1 4>0 +0 -4"),
+                moves(RESET, new ResetOffsetRequestHeader("T", "CG", 1, -1, 0, false)));
+        assertEquals(List.of(1L, 0L, 0L), offsets());
     }
 
     @Test
@@ -146,10 +146,26 @@ class ResetPlanTest {
     }
 
     @Test
+    void aCloneCreatesItsDestinationAndItsPreviewDoesNot() {
+        new GroupDriver(broker, "source").commit("T", 0, 2);
+        var header = new CloneGroupOffsetRequestHeader("source", "next", "T", true);
+        var reset = new ResetOffsetRequestHeader("T", "next", 0, 0, -1, true);
+
+        moves(RequestCode.PREVIEW_CLONE_OFFSET, header);
+        assertEquals(
+                ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
+                broker.call(RequestCode.PREVIEW_RESET_OFFSET, reset).code());
+        moves(CLONE, header);
+        broker.restart();
+
+        assertEquals(List.of("T0 2>0 +0 -2"), moves(RequestCode.PREVIEW_RESET_OFFSET, reset));
+    }
+
+    @Test
     void refusesClonesThatCannotBeMeant() {
         new GroupDriver(broker, "everybody").join(MessageModel.BROADCASTING, "T", "*");
 
-        assertRefused(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, "CG", "nobody", "T");
+        assertRefused(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, "CG", "no.name", "T");
         assertRefused(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, "nobody", "CG", "T");
         assertRefused(ResponseCode.TOPIC_NOT_EXIST, "source", "CG", "Nothing");
         assertRefused(ResponseCode.INVALID_PARAMETER, "CG", "CG", "T");

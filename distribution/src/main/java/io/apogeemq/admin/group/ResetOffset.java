@@ -42,7 +42,9 @@ public final class ResetOffset {
                                                 + " yyyy-MM-dd#HH:mm:ss:SSS"))
                         .addOption(
                                 OptionTexts.value(
-                                        "f", "force", "false: only reset backwards (default true)"))
+                                        "f",
+                                        "force",
+                                        "false: a time only resets backwards (default true)"))
                         .addOption(
                                 OptionTexts.value(
                                         "c", "cluster", "only on brokers of this cluster"))

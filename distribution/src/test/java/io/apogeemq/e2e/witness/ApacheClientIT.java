@@ -184,6 +184,23 @@ class ApacheClientIT {
         witness.play(scenario);
     }
 
+    /** An orderly consumer, and any of 4.9, may take 20 s and more to get its queue back. */
+    @Order(3)
+    @ParameterizedTest
+    @ValueSource(strings = {"skip-fetched", "skip-fetched-orderly"})
+    @Nightly
+    void aSkippedBacklogIsDroppedEvenIfItWasFetched(String scenario) {
+        witness.play(scenario);
+    }
+
+    @Order(3)
+    @Test
+    void aNewGroupBeginsAtItsTime() {
+        assumeNewestOrNightly();
+        assumeTrue(servers instanceof OurServers, "Apache's broker gives it all of a young queue");
+        witness.play("from-timestamp");
+    }
+
     /** 4.9 clients can't pop. */
     @Order(3)
     @ParameterizedTest
