@@ -21,8 +21,10 @@ import io.apogeemq.store.flush.FlushBacklog;
 import io.apogeemq.store.query.AppendedRecords;
 import io.apogeemq.store.query.KeyQuery;
 import io.apogeemq.store.query.QueryResult;
+import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
+import io.apogeemq.store.read.TagMatches;
 import io.apogeemq.store.read.TimeBoundary;
 import io.apogeemq.store.recovery.DamageReport;
 import io.apogeemq.store.replica.NextOffset;
@@ -391,6 +393,12 @@ public final class MessageStore
     @Override
     public boolean mayBeCold(ReadRequest request) {
         return parts.reader.mayBeCold(request);
+    }
+
+    /** The messages from one queue offset to another whose tag a filter accepts. May block on the disk. */
+    public TagMatches countByTag(
+            String topic, int queueId, long from, long to, EntryFilter filter) {
+        return parts.reader.count(topic, queueId, from, to, filter);
     }
 
     // ---- topics, state

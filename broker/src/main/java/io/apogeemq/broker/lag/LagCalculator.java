@@ -16,12 +16,12 @@ import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.admin.QueueProgress;
-import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.lag.Lag;
 import io.apogeemq.remoting.protocol.lag.QueueLag;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.read.TagMatches;
 import io.apogeemq.store.retention.RetentionTask;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,7 +40,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The one calculation of lag. It needs no member of a group, and its cost does not depend on the
- * size of a backlog: for each queue it reads the store times of two messages.
+ * size of a backlog: for each queue it reads the store times of two messages. Messages that a group's
+ * filter does not want are no lag: see {@link WantedMessages}.
  *
  * <p>Threads: any that may block on the disk.
  */
@@ -65,6 +66,7 @@ final class LagCalculator {
     private final ConsumerOffsets offsets;
     private final PopFeature pops;
     private final Optional<WaitingRetries> retries;
+    private final WantedMessages wanted;
     private final Map<Row, Pace> paces = new ConcurrentHashMap<>();
 
     /** @param retries of a master */
@@ -75,7 +77,9 @@ final class LagCalculator {
             ConsumerGroups consumers,
             ConsumerOffsets offsets,
             PopFeature pops,
+            WantedMessages wanted,
             Optional<WaitingRetries> retries) {
+        this.wanted = wanted;
         this.pops = pops;
         this.host = host;
         this.store = host.store();
@@ -96,19 +100,28 @@ final class LagCalculator {
         return found;
     }
 
-    /** The lag in each readable queue. */
+    /** The lag in each readable queue by the offsets alone, whatever the group's filter wants. */
     List<QueueLag> queues(String group, TopicConfig topic) {
+        return queues(group, topic, WantedMessages.Counter.ALL);
+    }
+
+    private List<QueueLag> queues(String group, TopicConfig topic, WantedMessages.Counter counter) {
         boolean isOnline = consumers.find(group).hasMembers();
         List<QueueLag> queues = new ArrayList<>();
         for (int queueId = 0; queueId < topic.readQueueNums(); queueId++) {
-            queues.add(queue(group, topic.topicName(), queueId, isOnline));
+            queues.add(queue(group, topic.topicName(), queueId, isOnline, counter));
         }
         return queues;
     }
 
-    private QueueLag queue(String group, String topic, int queueId, boolean isOnline) {
+    private QueueLag queue(
+            String group,
+            String topic,
+            int queueId,
+            boolean isOnline,
+            WantedMessages.Counter counter) {
         var at = QueueStanding.of(offsets, store, group, topic, queueId);
-        Open open = open(at, group, topic, queueId, isOnline);
+        Open open = open(at, group, topic, queueId, isOnline, counter);
         var progress =
                 new QueueProgress(
                         at.end(),
@@ -123,7 +136,7 @@ final class LagCalculator {
                 new Lag(
                         open.ready,
                         open.inFlight,
-                        lost(at, topic, queueId),
+                        lost(at, group, topic, queueId, counter),
                         0,
                         UNKNOWN,
                         age,
@@ -131,31 +144,51 @@ final class LagCalculator {
                         UNKNOWN));
     }
 
-    private Open open(QueueStanding at, String group, String topic, int queueId, boolean isOnline) {
+    private Open open(
+            QueueStanding at,
+            String group,
+            String topic,
+            int queueId,
+            boolean isOnline,
+            WantedMessages.Counter counter) {
         PopStanding leases = pops.standing(group, topic, queueId).orElse(null);
-        long pulled = Math.max(at.next(), at.within(offsets.pulled(group, topic, queueId)));
         if (leases == null) {
-            long inFlight =
-                    isOnline
-                            ? pulled - at.next()
-                            : 0; // what a group without members has pulled comes again
+            long pulled = Math.max(at.next(), at.within(offsets.pulled(group, topic, queueId)));
+            long begin = at.within(firstWanted(at, group, topic, queueId, counter));
+            // What a group without members has pulled comes again.
+            long next = isOnline ? Math.max(begin, pulled) : begin;
+            TagMatches inFlight = counter.inFlight(queueId, begin, next);
+            TagMatches ready = counter.ready(queueId, next, at.end());
+            long oldest = inFlight.messages() > 0 ? inFlight.first() : ready.first();
             return new Open(
-                    at.end() - at.next() - inFlight,
-                    inFlight,
-                    0,
-                    at.next(),
-                    at.next() + inFlight,
-                    pulled);
+                    ready.messages(), inFlight.messages(), 0, oldest, ready.first(), pulled);
         }
         long next = at.within(leases.next());
-        long oldest = Math.min(at.next(), at.within(leases.oldest()));
+        TagMatches ready = counter.ready(queueId, next, at.end());
+        boolean hasLeases = leases.inFlight() + leases.putOff() + leases.returned() > 0;
+        long oldest =
+                hasLeases || !counter.isFiltered()
+                        ? Math.min(at.next(), at.within(leases.oldest()))
+                        : ready.first();
         return new Open(
-                at.end() - next + leases.returned(),
+                ready.messages() + leases.returned(),
                 leases.inFlight(),
                 leases.putOff(),
                 oldest,
-                leases.returned() > 0 ? oldest : next,
+                leases.returned() > 0 ? oldest : ready.first(),
                 next);
+    }
+
+    /** Pull consumers commit no further than the last message that they got. */
+    private long firstWanted(
+            QueueStanding at,
+            String group,
+            String topic,
+            int queueId,
+            WantedMessages.Counter counter) {
+        return counter.isFiltered()
+                ? Math.max(at.committed(), offsets.firstWanted(group, topic, queueId))
+                : at.committed();
     }
 
     private long putOff(String group, TopicConfig topic) {
@@ -176,6 +209,7 @@ final class LagCalculator {
     List<Backlog> backlogs(boolean byQueue, BooleanSupplier isWanted) {
         retries.ifPresent(WaitingRetries::refresh);
         List<Backlog> all = new ArrayList<>();
+        WantedMessages.Budget budget = new WantedMessages.Budget();
         UncheckedIOException failure = null;
         for (String group : groups.names()) {
             ConsumerGroup members = consumers.find(group);
@@ -200,6 +234,7 @@ final class LagCalculator {
                                                     group,
                                                     it,
                                                     members.hasMembers(),
+                                                    wanted.counter(group, topic, budget),
                                                     waiting,
                                                     byQueue,
                                                     isWanted))
@@ -222,6 +257,7 @@ final class LagCalculator {
             String group,
             TopicConfig config,
             boolean isOnline,
+            WantedMessages.Counter counter,
             long waiting,
             boolean byQueue,
             BooleanSupplier isWanted) {
@@ -237,7 +273,7 @@ final class LagCalculator {
                 queueId < config.readQueueNums() && isWanted.getAsBoolean();
                 queueId++) {
             var at = QueueStanding.of(offsets, store, group, topic, queueId);
-            Open open = open(at, group, topic, queueId, isOnline);
+            Open open = open(at, group, topic, queueId, isOnline, counter);
             long age = open.oldest < at.end() ? age(topic, queueId, open.oldest).orElse(0) : 0;
             if (open.firstReady < at.end()) {
                 long readyAge =
@@ -250,7 +286,7 @@ final class LagCalculator {
             ready += open.ready;
             inFlight += open.inFlight;
             putOff += open.putOff;
-            lost += lost(at, topic, queueId);
+            lost += lost(at, group, topic, queueId, counter);
             if (byQueue) {
                 behind.add(open.ready + open.inFlight + open.putOff);
             }
@@ -277,12 +313,17 @@ final class LagCalculator {
     }
 
     /** Offsets below the first message of a topic that was created again never had one for this group. */
-    private long lost(QueueStanding at, String topic, int queueId) {
-        if (!at.hasOffset() || at.committed() >= at.begin()) {
+    private long lost(
+            QueueStanding at,
+            String group,
+            String topic,
+            int queueId,
+            WantedMessages.Counter counter) {
+        long from = firstWanted(at, group, topic, queueId, counter);
+        if (!at.hasOffset() || from >= at.begin()) {
             return 0;
         }
-        return Math.max(
-                0, at.begin() - Math.max(at.committed(), store.firstOffset(topic, queueId)));
+        return Math.max(0, at.begin() - Math.max(from, store.firstOffset(topic, queueId)));
     }
 
     /** Begins a reading of all figures. */
@@ -296,10 +337,12 @@ final class LagCalculator {
         for (String group : offsets.groups()) {
             for (String topic : offsets.topicsOf(group)) {
                 present.add(new Row(group, topic));
+                wanted.remember(group, topic);
                 topics.find(topic).ifPresent(it -> paceOf(group, it).add(sample(group, it)));
             }
         }
         paces.keySet().retainAll(present);
+        wanted.retain((group, topic) -> present.contains(new Row(group, topic)));
     }
 
     private Pace paceOf(String group, TopicConfig topic) {
@@ -328,6 +371,7 @@ final class LagCalculator {
         private final Optional<RetentionForecast> forecast = forecast();
         private final long logFileBytes =
                 host.live().values().bytes(BrokerConfigKeys.MAPPED_FILE_SIZE_COMMIT_LOG);
+        private final WantedMessages.Budget budget = new WantedMessages.Budget();
         private boolean areRetriesFresh;
 
         private Reading() {}
@@ -339,7 +383,18 @@ final class LagCalculator {
             boolean hasTimes = !members.isBroadcasting();
             // Retries first: one that is delivered meanwhile counts twice, rather than not at all.
             OptionalLong waiting = waitingRetries(group, topic);
-            List<QueueLag> queues = queues(group, topic);
+            WantedMessages.Counter counter = wanted.counter(group, name, budget);
+            List<QueueLag> queues = queues(group, topic, counter);
+            // The pace is measured in offsets, so the way to go must be too.
+            long distance =
+                    queues.stream()
+                            .filter(it -> it.lag().behind() > 0)
+                            .mapToLong(
+                                    it ->
+                                            counter.isFiltered()
+                                                    ? it.progress().behind()
+                                                    : it.lag().behind())
+                            .sum();
             Lag sum = Lag.sum(queues.stream().map(QueueLag::lag));
             return new TopicLag(
                     group,
@@ -352,12 +407,12 @@ final class LagCalculator {
                             unreadable(group, topic),
                             waiting,
                             hasTimes ? sum.oldestAgeMillis() : UNKNOWN,
-                            hasTimes ? catchUp(group, topic, sum, isPaused) : UNKNOWN,
+                            hasTimes ? catchUp(group, topic, sum, distance, isPaused) : UNKNOWN,
                             hasTimes ? retention(name, queues, sum) : UNKNOWN),
                     queues,
                     isPaused,
                     members.isBroadcasting(),
-                    isFilter(members.subscriptionOrNull(name)),
+                    counter.isFiltered(),
                     pops.isPopping(group, name));
         }
 
@@ -436,15 +491,10 @@ final class LagCalculator {
         return messages;
     }
 
-    private OptionalLong catchUp(String group, TopicConfig topic, Lag lag, boolean isPaused) {
+    private OptionalLong catchUp(
+            String group, TopicConfig topic, Lag lag, long distance, boolean isPaused) {
         return isPaused && lag.ready() > 0
                 ? OptionalLong.of(Lag.NEVER)
-                : paceOf(group, topic).catchUpMillis(sample(group, topic), lag.behind());
-    }
-
-    private static boolean isFilter(SubscriptionData subscription) {
-        return subscription != null
-                && !subscription.subString().isBlank()
-                && !subscription.subString().equals(SubscriptionData.ALL);
+                : paceOf(group, topic).catchUpMillis(sample(group, topic), distance);
     }
 }

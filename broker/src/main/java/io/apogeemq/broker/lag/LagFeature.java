@@ -70,6 +70,7 @@ public final class LagFeature {
                         groups.consumers(),
                         offsets.committed(),
                         pops,
+                        new WantedMessages(host.store(), groups.consumers(), groups.filters()),
                         retries);
         host.every(Pace.SAMPLE_INTERVAL, "pace", calculator::samplePaces, host.admin());
 

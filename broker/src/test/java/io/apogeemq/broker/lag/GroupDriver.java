@@ -41,9 +41,12 @@ public record GroupDriver(BrokerFixture broker, String group) {
     }
 
     public void join(MessageModel model, String topic, String tags) {
+        join(model, topic, SubscriptionData.TAG, tags);
+    }
+
+    void join(MessageModel model, String topic, String type, String expression) {
         var subscription =
-                new SubscriptionData(
-                        topic, tags, SubscriptionData.TAG, 1, Set.of(), Set.of(), false);
+                new SubscriptionData(topic, expression, type, 1, Set.of(), Set.of(), false);
         var data =
                 new ConsumerData(
                         group,

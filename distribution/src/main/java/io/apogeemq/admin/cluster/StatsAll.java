@@ -86,7 +86,7 @@ public final class StatsAll {
         List<Row> rows = new ArrayList<>();
         for (String group : groups) {
             Traffic out = Traffic.of(admin, topic, "GROUP_GET_NUMS", topic + "@" + group);
-            long behind = admin.backlog().ofGroup(group, topic).total().behind();
+            long behind = admin.backlog().ofGroup(group, topic).totalByOffsets().behind();
             rows.add(new Row(topic, group, behind, in.tps, out.tps, in.day, out.day));
         }
         return rows;

@@ -68,8 +68,8 @@ record GroupLag(
         if (showsClients) {
             cells.add(clientByQueue.getOrDefault(key(topic, queue), LagText.UNKNOWN));
         }
-        cells.add(queue.lag().behind());
-        cells.add(queue.lag().inFlight());
+        cells.add(topic.byOffsets(queue).behind());
+        cells.add(topic.byOffsets(queue).inFlight());
         cells.add(
                 progress.lastTimestamp() > 0
                         ? TimeText.seconds(progress.lastTimestamp())
@@ -80,8 +80,8 @@ record GroupLag(
 
     private void printTotal(PrintStream out, Lag total) {
         out.println(String.format(Locale.ROOT, "Consume TPS: %.2f", report.consumeTps()));
-        out.println("Consume Diff Total: " + total.behind());
-        out.println("Consume Inflight Total: " + total.inFlight());
+        out.println("Consume Diff Total: " + report.totalByOffsets().behind());
+        out.println("Consume Inflight Total: " + report.totalByOffsets().inFlight());
         out.println("Ready: " + total.ready());
         if (hasRetries) {
             out.println("Waiting For Retry: " + LagText.count(total.waitingRetries()));
@@ -112,7 +112,8 @@ record GroupLag(
                     "Broadcasting: members keep their own offsets, so these counts are not their lag");
         }
         if (any(TopicLag::isFiltered)) {
-            out.println("Filtered: the counts include messages that the group's filter will skip");
+            out.println(
+                    "Filtered: Diff and Inflight include messages that the group's filter will skip");
         }
     }
 
@@ -125,7 +126,7 @@ record GroupLag(
         Lag total = report.total();
         out.beginObject()
                 .member("consumeTps", report.consumeTps())
-                .member("diffTotal", total.behind())
+                .member("diffTotal", report.totalByOffsets().behind())
                 .member("groupName", group);
         LagText.writeTotal(out, total, hasRetries ? total.waitingRetries() : OptionalLong.empty());
         writeIfTrue(out, "broadcasting", any(TopicLag::isBroadcasting));
@@ -144,8 +145,8 @@ record GroupLag(
                 .member("brokerOffset", progress.brokerOffset())
                 .memberUnlessEmpty("clientIp", clientByQueue.getOrDefault(key(topic, queue), ""))
                 .member("consumerOffset", progress.consumerOffset())
-                .member("diff", queue.lag().behind())
-                .member("inflight", queue.lag().inFlight());
+                .member("diff", topic.byOffsets(queue).behind())
+                .member("inflight", topic.byOffsets(queue).inFlight());
         if (progress.lastTimestamp() > 0) {
             out.member("lastTime", TimeText.iso(progress.lastTimestamp()));
         }

@@ -81,7 +81,7 @@ record GroupOverview(List<Row> rows) implements JsonBody {
             out.beginObject()
                     .member("consumeTps", report.consumeTps())
                     .member("count", members)
-                    .member("diffTotal", report.total().behind())
+                    .member("diffTotal", report.totalByOffsets().behind())
                     .member("groupName", group)
                     .memberUnlessEmpty("messageModel", model)
                     .memberUnlessEmpty("type", type)
@@ -118,7 +118,7 @@ record GroupOverview(List<Row> rows) implements JsonBody {
                     row.type,
                     row.model,
                     String.format(Locale.ROOT, "%.0f", row.report.consumeTps()),
-                    total.behind(),
+                    row.report.totalByOffsets().behind(),
                     LagText.count(row.waitingRetries()),
                     LagText.time(total.oldestAgeMillis()),
                     LagText.time(total.catchUpMillis()),

@@ -54,6 +54,8 @@ public final class MessageReader {
     private final ThreadLocal<EntryWindows> windows = ThreadLocal.withInitial(EntryWindows::new);
     private final ThreadLocal<EntryBuffer> singleEntries =
             ThreadLocal.withInitial(() -> new EntryBuffer(1));
+    private final ThreadLocal<EntryBuffer> countedEntries =
+            ThreadLocal.withInitial(() -> new EntryBuffer(SCAN_LIMIT));
     private final ColdRead coldRead;
     private final Clock clock;
     private final ReadEnds readEnds = new ReadEnds();
@@ -199,6 +201,43 @@ public final class MessageReader {
             }
         }
         return at;
+    }
+
+    /**
+     * Counts the messages from one offset to another whose tag a filter accepts. Reads the queue and
+     * not the log, but may block on the disk.
+     */
+    public TagMatches count(String topic, int queueId, long from, long to, EntryFilter filter) {
+        ConsumeQueue queue = queues.find(topic, queueId).orElse(null);
+        if (queue == null) {
+            return new TagMatches(0, to);
+        }
+        long at = Math.max(from, queue.firstReadable());
+        long end = Math.min(to, queue.maxOffset());
+        EntryBuffer entries = countedEntries.get();
+        long messages = 0;
+        long first = to;
+        try {
+            while (at < end) {
+                queue.read(at, (int) Math.min(end - at, entries.capacity()), entries);
+                for (int i = 0; i < entries.count(); i++) {
+                    if (entries.hasMessage(i) && filter.accepts(tags.of(entries, i))) {
+                        first = Math.min(first, at + i);
+                        messages++;
+                    }
+                }
+                if (entries.count() == 0) { // can't be read now, so the rest may all be wanted
+                    return new TagMatches(messages + end - at, Math.min(first, at));
+                }
+                at += entries.count();
+            }
+        } catch (IOException e) {
+            if (at < queue.minOffset()) { // deleted meanwhile
+                return count(topic, queueId, queue.minOffset(), to, filter);
+            }
+            throw new UncheckedIOException("queue of topic '" + queue.topic() + "'", e);
+        }
+        return new TagMatches(messages, first);
     }
 
     /** Remembers the end of a read, if the entry there or the one before is cached. */

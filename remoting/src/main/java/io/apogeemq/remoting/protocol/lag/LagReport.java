@@ -5,6 +5,7 @@ import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The lag in some topics; also the body of the reply to GET_LAG (30050). Immutable.
@@ -22,6 +23,17 @@ public record LagReport(List<TopicLag> topics, double consumeTps, boolean isComp
     /** The lag in all these topics. */
     public Lag total() {
         return Lag.sum(topics.stream().map(TopicLag::lag));
+    }
+
+    /** The counts in all these topics as RocketMQ's tools have them: see {@link TopicLag#byOffsets}. */
+    public Lag totalByOffsets() {
+        return Lag.sum(
+                topics.stream()
+                        .flatMap(
+                                it ->
+                                        it.isFiltered()
+                                                ? it.queues().stream().map(it::byOffsets)
+                                                : Stream.of(it.lag())));
     }
 
     public static LagReport fromJson(byte[] body) {

@@ -13,8 +13,8 @@ import java.util.List;
  * @param isPaused whether an administrator has stopped the group's reads of this topic
  * @param isBroadcasting whether the members keep their own offsets: then the counts refer to the
  *     last reset or the start of the queue, and the times are unknown
- * @param isFiltered whether the members have a filter: then the counts include messages that they
- *     will not get
+ * @param isFiltered whether the members have a filter: then the counts leave out what it does not
+ *     want, as far as the broker knows. Older brokers count all messages
  * @param isPopping whether the group pops the topic: then {@code inFlight} counts the messages that consumers have
  *     leased, and {@code waitingRetries} those whose invisible time they have changed
  */
@@ -45,6 +45,11 @@ public record TopicLag(
             boolean isBroadcasting,
             boolean isFiltered) {
         this(group, topic, brokerName, lag, queues, isPaused, isBroadcasting, isFiltered, false);
+    }
+
+    /** The lag in one of the queues as RocketMQ's tools count it: with the messages that a filter skips. */
+    public Lag byOffsets(QueueLag queue) {
+        return isFiltered ? Lag.of(queue.progress()) : queue.lag();
     }
 
     public static TopicLag read(JsonObject in) {
