@@ -144,14 +144,14 @@ class BacklogCommandsTest {
 
         CommandLineRun noOffsets = run("cloneGroupOffset -s idle -d somebody -t Untouched");
         CommandLineRun noGroup =
-                run("cloneGroupOffset -s somebody -d nobody -t Untouched --dryRun");
+                run("cloneGroupOffset -s somebody -d no.name -t Untouched --dryRun");
 
         assertEquals(1, noOffsets.exitCode());
         assertTrue(
                 noOffsets.err().contains("group 'idle' has no offsets in topic 'Untouched'"),
                 noOffsets.err());
         assertEquals(1, noGroup.exitCode());
-        assertTrue(noGroup.err().contains("[nobody] does not exist"), noGroup.err());
+        assertTrue(noGroup.err().contains("[no.name] does not exist"), noGroup.err());
         assertEquals(2, run("cloneGroupOffset -s idle -d idle -t Untouched").exitCode());
     }
 

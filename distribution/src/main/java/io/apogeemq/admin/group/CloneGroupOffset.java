@@ -33,7 +33,7 @@ public final class CloneGroupOffset {
                                 OptionTexts.required(
                                         "d",
                                         "destGroup",
-                                        "the group that gets them; it must exist"))
+                                        "the group that gets them"))
                         .addOption(OptionTexts.required("t", "topic", "name of the topic"))
                         .addOption(
                                 OptionTexts.value(
