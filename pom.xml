@@ -68,6 +68,7 @@
         <opentelemetry.version>1.68.0</opentelemetry.version>
         <h2.version>2.3.232</h2.version>
         <postgresql.version>42.7.13</postgresql.version>
+        <mariadb.version>3.5.6</mariadb.version>
         <rocketmq5.version>5.5.1</rocketmq5.version>
         <rocketmq4.version>4.9.8</rocketmq4.version>
         <!-- RocketMQ's Java SDK for gRPC. The newest one also supplies the protocol's definition. -->
@@ -287,6 +288,11 @@
                 <groupId>org.postgresql</groupId>
                 <artifactId>postgresql</artifactId>
                 <version>${postgresql.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.mariadb.jdbc</groupId>
+                <artifactId>mariadb-java-client</artifactId>
+                <version>${mariadb.version}</version>
             </dependency>
         </dependencies>
     </dependencyManagement>
@@ -592,7 +598,8 @@
                 <crash.clusters>10000</crash.clusters>
                 <copy.seeds>500</copy.seeds>
                 <pop.seeds>1000</pop.seeds>
-                <!-- Needs the server: distribution/bin/check-tools installs it. -->
+                <!-- These need the servers: distribution/bin/check-tools installs them. -->
+                <test.mariadb>true</test.mariadb>
                 <test.postgres>true</test.postgres>
                 <test.compilers>-XX:TieredStopAtLevel=4</test.compilers>
             </properties>
@@ -613,6 +620,7 @@
                                 <crash.clusters>${crash.clusters}</crash.clusters>
                                 <copy.seeds>${copy.seeds}</copy.seeds>
                                 <pop.seeds>${pop.seeds}</pop.seeds>
+                                <test.mariadb>${test.mariadb}</test.mariadb>
                                 <test.postgres>${test.postgres}</test.postgres>
                             </systemPropertyVariables>
                         </configuration>

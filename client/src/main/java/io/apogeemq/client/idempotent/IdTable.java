@@ -35,6 +35,10 @@ final class IdTable {
     /** Oracle, MySQL and SQL Server (two) tell a duplicate key only by their own codes. */
     private static final Set<Integer> DUPLICATE_KEY_CODES = Set.of(1, 1062, 2601, 2627);
 
+    /** Keeps other groups' rows in the server, since its drivers hold a whole result in memory. */
+    private static final String EXACT_GROUP_IN_MYSQL =
+            " AND CONVERT(consumer_group USING ascii) COLLATE ascii_bin = ?";
+
     private final String name;
     private final String group;
 
@@ -138,23 +142,41 @@ final class IdTable {
         return hashes.size();
     }
 
-    /** A query of its own, since DELETE has no portable limit. */
+    /**
+     * A query of its own, since DELETE has no portable limit. Many collations ignore case, so the
+     * query can return rows of another group. Those are skipped, and must not hide ours.
+     */
     private List<String> hashesBefore(Connection connection, long millis, int maxRows)
             throws SQLException {
+        String product = connection.getMetaData().getDatabaseProductName();
+        boolean isMySql = product.equals("MySQL") || product.equals("MariaDB");
         String sql =
-                "SELECT id_hash FROM " + name + " WHERE consumer_group = ? AND consumed_at < ?";
-        List<String> hashes = new ArrayList<>();
+                "SELECT id_hash, consumer_group FROM "
+                        + name
+                        + " WHERE consumer_group = ? AND consumed_at < ?"
+                        + (isMySql ? EXACT_GROUP_IN_MYSQL : "");
         try (PreparedStatement select = connection.prepareStatement(sql)) {
-            select.setMaxRows(maxRows);
             select.setString(1, group);
             select.setLong(2, millis);
-            try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) {
-                    hashes.add(rows.getString(1));
+            if (isMySql) {
+                select.setString(3, group);
+            }
+            for (int limit = maxRows; ; limit *= 2) {
+                select.setMaxRows(limit);
+                List<String> hashes = new ArrayList<>();
+                int read = 0;
+                try (ResultSet rows = select.executeQuery()) {
+                    for (; hashes.size() < maxRows && rows.next(); read++) {
+                        if (rows.getString(2).stripTrailing().equals(group)) { // CHAR is padded
+                            hashes.add(rows.getString(1));
+                        }
+                    }
+                }
+                if (hashes.size() == maxRows || read < limit) {
+                    return hashes;
                 }
             }
         }
-        return hashes;
     }
 
     private String hash(String id) {

@@ -10,11 +10,16 @@ import org.h2.jdbcx.JdbcConnectionPool;
 import org.h2.jdbcx.JdbcDataSource;
 import org.postgresql.ds.PGConnectionPoolDataSource;
 
-/** A pool of connections to H2 or PostgreSQL, and what tests ask of it. */
+/** A pool of connections to H2, PostgreSQL or MariaDB, and what tests ask of it. */
 public final class Database implements AutoCloseable {
-    private final JdbcConnectionPool pool;
+    private final DataSource pool;
 
     public Database(String url) {
+        pool = url.startsWith("jdbc:mariadb:") ? mariaDb(url) : pooled(url);
+    }
+
+    private static DataSource pooled(String url) {
+        JdbcConnectionPool pool;
         if (url.startsWith("jdbc:postgresql:")) {
             var source = new PGConnectionPoolDataSource();
             source.setURL(url);
@@ -25,6 +30,19 @@ public final class Database implements AutoCloseable {
             pool = JdbcConnectionPool.create(source);
         }
         pool.setMaxConnections(24);
+        return pool;
+    }
+
+    /** Unpooled, as H2's pool loses these connections. By name, as other modules lack the driver. */
+    private static DataSource mariaDb(String url) {
+        try {
+            return Class.forName("org.mariadb.jdbc.MariaDbDataSource")
+                    .asSubclass(DataSource.class)
+                    .getConstructor(String.class)
+                    .newInstance(url);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("no driver for MariaDB", e);
+        }
     }
 
     public DataSource pool() {
@@ -71,12 +89,16 @@ public final class Database implements AutoCloseable {
         return number("SELECT COUNT(*) FROM " + table);
     }
 
-    int borrowedConnections() {
-        return pool.getActiveConnections();
+    int borrowedConnections() throws SQLException {
+        return pool instanceof JdbcConnectionPool it
+                ? it.getActiveConnections()
+                : (int) rows("information_schema.processlist WHERE user = 'test'") - 1;
     }
 
     @Override
     public void close() {
-        pool.dispose();
+        if (pool instanceof JdbcConnectionPool it) {
+            it.dispose();
+        }
     }
 }

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Test;
 
 /** The JDBC store with H2, and what does not depend on the database. */
 class H2IdStoreTest extends JdbcScenarios {
-    private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";LOCK_TIMEOUT=60000";
+    // Ignores case, as MySQL, MariaDB and SQL Server do by default.
+    private final String url =
+            "jdbc:h2:mem:" + UUID.randomUUID() + ";LOCK_TIMEOUT=60000;IGNORECASE=TRUE";
 
     @Override
     String url() {

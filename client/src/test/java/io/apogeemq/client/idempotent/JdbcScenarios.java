@@ -196,7 +196,11 @@ abstract class JdbcScenarios {
     /** H2 commits when the level is set, even to the one that it has. */
     @ParameterizedTest
     @ValueSource(
-            ints = {Connection.TRANSACTION_READ_COMMITTED, Connection.TRANSACTION_SERIALIZABLE})
+            ints = {
+                Connection.TRANSACTION_READ_COMMITTED,
+                Connection.TRANSACTION_REPEATABLE_READ,
+                Connection.TRANSACTION_SERIALIZABLE
+            })
     void recordsNoIdOfFailedWorkThatSetsTheIsolationLevel(int level) throws Exception {
         JdbcIdStore.Work<Exception> work =
                 jdbc -> {
@@ -207,8 +211,9 @@ abstract class JdbcScenarios {
         Exception failure = assertThrows(Exception.class, () -> ids.runOnce("p-1", work));
 
         assertEquals(0, database.rows("consumed_ids"));
-        assertEquals(
-                level == Connection.TRANSACTION_READ_COMMITTED, failure instanceof IOException);
+        try (Connection jdbc = database.pool().getConnection()) {
+            assertEquals(level == jdbc.getTransactionIsolation(), failure instanceof IOException);
+        }
     }
 
     @Test
@@ -275,6 +280,28 @@ abstract class JdbcScenarios {
         assertEquals(2, database.rows("consumed_ids"));
         assertFalse(timed.runOnce("young", jdbc -> {}));
         assertTrue(timed.runOnce("old-0", jdbc -> {}));
+    }
+
+    @Test
+    void keepsTheIdsOfAGroupThatDiffersOnlyInCase() throws Exception {
+        ManualClock clock = new ManualClock(System.currentTimeMillis());
+        Duration retention = Duration.ofHours(1);
+        JdbcIdStore other = open(JdbcIdStore.builder(database.pool(), "Billing"));
+        try (Transaction many = Transaction.begin(database.pool())) {
+            for (int i = 0; i < 1_100; i++) { // more than the cleaner reads at once
+                other.claim(many.connection(), "p-" + i);
+            }
+            many.commit();
+        }
+        assertTrue(ids.runOnce("p-1", jdbc -> {}));
+        clock.advance(retention.multipliedBy(2));
+
+        IdTable table = new IdTable("consumed_ids", "billing");
+        new IdCleaner(database.pool(), table, retention, retention, clock).clean();
+
+        assertEquals(1_100, database.rows("consumed_ids"));
+        assertFalse(other.runOnce("p-1", jdbc -> {}));
+        assertTrue(ids.runOnce("p-1", jdbc -> {}));
     }
 
     @Test
