@@ -3,6 +3,7 @@ package io.apogeemq.admin.store;
 import io.apogeemq.admin.Arguments;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
+import io.apogeemq.store.recovery.ForeignFormats;
 import io.apogeemq.store.verify.ReadOnlyFiles;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -60,6 +61,9 @@ record StoreCommand(
                 examples,
                 (arguments, layout, out, err) -> {
                     StoreFiles files = changesFiles ? StoreFiles.onDisk() : new ReadOnlyFiles();
+                    if (changesFiles) {
+                        ForeignFormats.refuse(files, layout, List.of());
+                    }
                     try (StoreCall call = new StoreCall(arguments, files, layout, out, err)) {
                         return action.run(call);
                     }
