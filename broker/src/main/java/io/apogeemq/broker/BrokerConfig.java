@@ -9,6 +9,7 @@ import io.apogeemq.broker.config.ConfigConflicts;
 import io.apogeemq.broker.config.DelayKeys;
 import io.apogeemq.broker.config.HostAddresses;
 import io.apogeemq.broker.config.IndexKeys;
+import io.apogeemq.broker.config.LookupKeys;
 import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.config.ScrubKeys;
@@ -32,7 +33,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /**
  * The configuration of a broker at start: one record per concern, derived from the text form.
@@ -157,10 +157,7 @@ public record BrokerConfig(
 
     private static RegistrationConfig registration(ConfigValues values) {
         return RegistrationConfig.of(
-                Stream.of(BrokerConfigKeys.EMBEDDED_NAMESRV_ADDR, BrokerConfigKeys.NAMESRV_ADDR)
-                        .flatMap(key -> values.addresses(key).stream())
-                        .distinct()
-                        .toList(),
+                LookupKeys.nameServers(values),
                 values.duration(BrokerConfigKeys.REGISTER_NAME_SERVER_PERIOD),
                 values.duration(BrokerConfigKeys.REGISTER_BROKER_TIMEOUT_MILLS));
     }

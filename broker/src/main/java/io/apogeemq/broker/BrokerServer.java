@@ -2,7 +2,10 @@ package io.apogeemq.broker;
 
 import io.apogeemq.broker.access.UserSources;
 import io.apogeemq.broker.backup.RestoreMarker;
+import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.BrokerConfigKeys.BrokerRole;
+import io.apogeemq.broker.config.LookupKeys;
+import io.apogeemq.broker.config.PeerSettings;
 import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.failover.Election;
@@ -13,6 +16,7 @@ import io.apogeemq.broker.failover.RoleKeeper;
 import io.apogeemq.broker.failover.Slaves;
 import io.apogeemq.broker.failover.Stall;
 import io.apogeemq.broker.metrics.BrokerMetrics;
+import io.apogeemq.broker.registration.NamesrvLookup;
 import io.apogeemq.broker.replication.MemberStore;
 import io.apogeemq.broker.replication.StoreChanges;
 import io.apogeemq.broker.stats.BrokerStats;
@@ -21,6 +25,8 @@ import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.concurrent.FailingTasks;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.common.error.ErrorCategory;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.machine.Machine;
@@ -32,7 +38,9 @@ import io.apogeemq.store.LogOffsets;
 import io.apogeemq.store.StoreException;
 import io.apogeemq.store.StoreState;
 import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.flush.FlushConfig;
+import io.apogeemq.store.recovery.ForeignFormats;
 import io.apogeemq.store.retention.DiskRoom;
 import java.io.IOException;
 import java.time.Duration;
@@ -62,6 +70,7 @@ public final class BrokerServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BrokerServer.class);
     private static final Duration SYNC_FLUSH_STALL = Duration.ofSeconds(10); // all sends time out
     private static final Duration OTHER_STALL = Duration.ofMinutes(1);
+    private static final Duration MIN_LOOKUP_INTERVAL = Duration.ofMillis(100);
     private static final Duration RETRY = Duration.ofSeconds(2);
 
     /** What the broker is in its group. */
@@ -84,6 +93,8 @@ public final class BrokerServer implements AutoCloseable {
     private final Leadership byConfiguration;
     private final Optional<Elected> elected;
     private final Loop roleThread;
+    private final NamesrvLookup lookup = new NamesrvLookup();
+    private final Optional<Loop> lookupThread;
     private final BrokerStats counters;
     private final BrokerMetrics metrics;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -112,6 +123,10 @@ public final class BrokerServer implements AutoCloseable {
     /** A broker on another machine or file system, such as a simulated one. */
     public BrokerServer(BrokerConfig configured, Machine runsOn, StoreFiles files) {
         RestoreMarker.requireAbsent(files, configured.store().rootDir());
+        ForeignFormats.refuse(
+                files,
+                new StoreLayout(configured.store().rootDir(), configured.store().commitLogDir()),
+                PeerSettings.foreignFormats(configured.values()));
         this.machine =
                 runsOn.signingWith(
                         AccessConfig.of(configured.values())
@@ -120,7 +135,11 @@ public final class BrokerServer implements AutoCloseable {
         this.users = new UserSources(configured.values());
         boolean anyPort = configured.identity().port() == 0;
         this.freePorts = anyPort ? FreePorts.reserve(configured.bindAddress()) : null;
-        this.config = anyPort ? configured.onPort(freePorts.port()) : configured;
+        this.config = withNameServers(anyPort ? configured.onPort(freePorts.port()) : configured);
+        this.lookupThread =
+                LookupKeys.isOn(config.values())
+                        ? Optional.of(machine.loop("lookup", this::lookUp, this::lookupFailed))
+                        : Optional.empty();
         this.store = new MemberStore(config.member(), files, this::onArrival, machine);
         this.byConfiguration = Leadership.CONFIGURED.telling(store::markReplicated);
         this.elected = config.failover().map(failover -> new Elected(failover, files));
@@ -146,10 +165,36 @@ public final class BrokerServer implements AutoCloseable {
         }
     }
 
+    /** Before the store opens, since a master asks the name servers for its slaves then. */
+    private BrokerConfig withNameServers(BrokerConfig given) {
+        ConfigValues values = given.values();
+        if (!LookupKeys.isOn(values)) {
+            return given;
+        }
+        return given.with(
+                BrokerConfigKeys.SCHEMA.update(
+                        values, Map.of(LookupKeys.FETCHED.name(), lookup.fetch(values))));
+    }
+
+    private long lookUp() {
+        String fetched = lookup.fetch(settings());
+        if (term != null && !isChanging && !hasFailed && !closed.get()) {
+            term.useNameServers(fetched);
+        }
+        return Math.max(
+                MIN_LOOKUP_INTERVAL.toNanos(), settings().duration(LookupKeys.INTERVAL).toNanos());
+    }
+
+    private void lookupFailed(Throwable cause) {
+        log.error("this broker no longer looks up its name servers, restart it", cause);
+        store.get().failingTasks().ended("lookup", cause);
+    }
+
     private void open() throws IOException {
         long begin = machine.clock().nanoTime();
         if (elected.isEmpty() && config.isMaster()) {
             store.openAsMaster();
+            requireNameServersIfEmpty();
         } else {
             store.openAsSlave();
         }
@@ -161,6 +206,18 @@ public final class BrokerServer implements AutoCloseable {
                             config.identity().brokerId(),
                             byConfiguration);
             buildTerm(wanted, config, Optional.empty());
+        }
+    }
+
+    /** Without name servers, a wiped master can't learn that its slave has the messages. */
+    private void requireNameServersIfEmpty() {
+        if (config.values().bool(LookupKeys.BY_ADDRESS_SERVER)
+                && config.registration().nameServers().isEmpty()
+                && config.replication().isSynchronous()
+                && store.get().offsets().max() == 0) {
+            throw new MqException(
+                    ErrorCategory.BUSY,
+                    "this master has no messages and can't learn whether a slave has: the address server names no name server. Start it again when that one answers");
         }
     }
 
@@ -210,6 +267,7 @@ public final class BrokerServer implements AutoCloseable {
             term.registration().awaitRegistered();
         }
         roleThread.start();
+        lookupThread.ifPresent(Loop::start);
         elected.ifPresent(it -> it.roles.start());
         isStarted = true;
     }
@@ -475,6 +533,10 @@ public final class BrokerServer implements AutoCloseable {
         if (!ha.isMaster() && !hasCaughtUp) {
             return Health.notReady("this slave has not caught up with a master yet: " + ha.state());
         }
+        if (now.registration().nameServers().isEmpty()
+                && now.settings().bool(LookupKeys.BY_ADDRESS_SERVER)) {
+            return Health.notReady("the address server has not named a name server yet");
+        }
         if (now.registration().isUnknown()) {
             return Health.notReady(
                     "not registered at any name server of " + now.registration().nameServers());
@@ -500,6 +562,7 @@ public final class BrokerServer implements AutoCloseable {
     public void close() {
         if (closed.compareAndSet(false, true)) {
             elected.ifPresent(it -> it.roles.close());
+            lookupThread.ifPresent(Loop::close);
             roleThread.close();
             closeTerm();
             store.close();

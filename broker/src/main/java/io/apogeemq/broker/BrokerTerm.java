@@ -285,6 +285,10 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
         return host.live().values();
     }
 
+    void useNameServers(String fetched) {
+        host.live().setFetchedNameServers(fetched);
+    }
+
     void follow(Master current) {
         follower.followOnly(current);
     }

@@ -3,6 +3,7 @@ package io.apogeemq.server;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.GrpcKeys;
+import io.apogeemq.broker.config.LookupKeys;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.grpc.Gateway;
@@ -35,7 +36,7 @@ public final class GrpcStart {
                         (int) values.bytes(BrokerConfigKeys.MAX_MESSAGE_SIZE),
                         broker.address(),
                         StandaloneServer.localAddress(bindAddress) + ':' + broker.port(),
-                        () -> broker.settings().addresses(BrokerConfigKeys.NAMESRV_ADDR),
+                        () -> LookupKeys.nameServers(broker.settings()),
                         AccessConfig.of(values).innerCredentials().orElse(Credentials.NONE)),
                 loops);
     }

@@ -1,6 +1,7 @@
 package io.apogeemq.server;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.PeerSettings;
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.namesrv.NamesrvConfig;
@@ -39,6 +40,7 @@ final class StartWarnings {
 
     void checkBroker(ConfigValues values) {
         check(values);
+        PeerSettings.warnings(values).forEach(this::add);
         Path store = userHome.resolve("store");
         if (Files.exists(store.resolve("commitlog"))
                 || Files.exists(store.resolve("consumequeue"))) {

@@ -327,8 +327,14 @@ public final class BrokerConfigKeys {
      */
     public static final List<ConfigKey> UNSUPPORTED_SWITCHES =
             List.of(
-                    byController("enableSlaveActingMaster", "a slave that acts as master"),
-                    byController("enableDLegerCommitLog", "the DLedger log"));
+                    ConfigKey.bool("enableSlaveActingMaster")
+                            .means(
+                                    "a slave that acts as master is not supported: leave it false, and for failover set enableControllerMode=true and controllerAddr")
+                            .build(),
+                    ConfigKey.bool("enableDLegerCommitLog")
+                            .means(
+                                    "the DLedger log is not supported: keep RocketMQ on such a store, and start this broker beside it with an empty storePathRootDir; for failover set enableControllerMode=true and controllerAddr")
+                            .build());
 
     public static final ConfigSchema SCHEMA = schema();
 
@@ -359,6 +365,7 @@ public final class BrokerConfigKeys {
                         .add(LITE_PULL_MESSAGE_ENABLE, MAX_TRANSFER_BYTES, MAX_TRANSFER_COUNT)
                         .section("Registration")
                         .add(REGISTER_NAME_SERVER_PERIOD, REGISTER_BROKER_TIMEOUT_MILLS)
+                        .add(LookupKeys.all())
                         .section("Store")
                         .add(STORE_PATH_ROOT_DIR, STORE_PATH_COMMIT_LOG)
                         .add(MAPPED_FILE_SIZE_COMMIT_LOG, MAPPED_FILE_SIZE_CONSUME_QUEUE)
@@ -446,15 +453,6 @@ public final class BrokerConfigKeys {
         return text.isBlank()
                 ? Optional.of("a name; leave it out for the default")
                 : Optional.empty();
-    }
-
-    private static ConfigKey byController(String name, String what) {
-        return ConfigKey.bool(name)
-                .means(
-                        what
-                                + " is not supported: leave it false, and for failover set"
-                                + " enableControllerMode=true and controllerAddr")
-                .build();
     }
 
     private static String hostName() {

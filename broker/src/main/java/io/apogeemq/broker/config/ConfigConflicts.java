@@ -38,7 +38,9 @@ public final class ConfigConflicts {
                                     ? "a slave needs an id above 0, another one than the other slaves"
                                     : "a master has the id 0; for a slave set brokerRole=SLAVE"));
         }
-        if (isSlave && values.addresses(BrokerConfigKeys.NAMESRV_ADDR).isEmpty()) {
+        if (isSlave
+                && !values.bool(LookupKeys.BY_ADDRESS_SERVER)
+                && values.addresses(BrokerConfigKeys.NAMESRV_ADDR).isEmpty()) {
             problems.add(
                     values.problem(
                             BrokerConfigKeys.NAMESRV_ADDR,

@@ -147,6 +147,21 @@ public final class LiveConfig {
         }
     }
 
+    /** Takes the name servers that were looked up. They are not written to the file. */
+    public void setFetchedNameServers(String addresses) {
+        changeLock.lock();
+        try {
+            if (!addresses.equals(values.text(LookupKeys.FETCHED))) {
+                publish(
+                        BrokerConfigKeys.SCHEMA.update(
+                                values, Map.of(LookupKeys.FETCHED.name(), addresses)));
+                listeners.forEach(Runnable::run);
+            }
+        } finally {
+            changeLock.unlock();
+        }
+    }
+
     /** Takes the settings of another role, without writing them; drops the old role's listeners. */
     public void replace(ConfigValues inRole) {
         changeLock.lock();

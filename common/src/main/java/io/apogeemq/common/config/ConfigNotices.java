@@ -16,6 +16,7 @@ final class ConfigNotices {
     private final List<String> doubts = new ArrayList<>();
     private final Set<String> renamed = new LinkedHashSet<>();
     private final Map<String, Set<String>> withoutEffect = new LinkedHashMap<>(); // by reason
+    private final Map<String, String> ignoredTexts = new LinkedHashMap<>(); // by name
 
     private int doubtCount;
 
@@ -30,7 +31,12 @@ final class ConfigNotices {
         renamed.add(oldName + " (now " + key + ")");
     }
 
-    void withoutEffect(ConfigKey key) {
+    String ignoredText(String name) {
+        return ignoredTexts.getOrDefault(name, "");
+    }
+
+    void withoutEffect(ConfigKey key, String text) {
+        ignoredTexts.put(key.name(), text);
         withoutEffect.computeIfAbsent(key.meaning(), why -> new LinkedHashSet<>()).add(key.name());
     }
 

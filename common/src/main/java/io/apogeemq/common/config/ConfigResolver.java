@@ -211,7 +211,7 @@ public final class ConfigResolver {
             notices.renamed(given.key, key);
         }
         if (!key.hasEffect()) {
-            notices.withoutEffect(key);
+            notices.withoutEffect(key, given.value);
         } else {
             String value = key.evaluated(value(key, given, notices));
             Optional<String> wrong = key.problemWith(value);

@@ -90,6 +90,11 @@ public final class ConfigValues {
         return notices.warning();
     }
 
+    /** What was given at the start for a key without effect, as it was written; empty if nothing. */
+    public String ignoredText(ConfigKey key) {
+        return notices.ignoredText(key.name());
+    }
+
     /** The given keys that have no effect, each with the reason. */
     public List<String> keysWithoutEffect() {
         return notices.keysWithoutEffect();

@@ -1,0 +1,161 @@
+package io.apogeemq.admin.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.server.StandaloneServer;
+import io.apogeemq.store.StoreException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Stores that RocketMQ 5.5.1 wrote, each with one setting. They got ten messages, a timer, an open
+ * transaction, a pop and an offset. The archive leaves out timer wheels, RocksDB's options and
+ * DLedger's index.
+ */
+class ForeignStoreTest {
+    @TempDir Path folder;
+
+    @BeforeEach
+    void unpack() throws Exception {
+        Path archive = Path.of(getClass().getResource("apache-5.5.1-formats.tar.gz").toURI());
+        var tar = new ProcessBuilder("tar", "-xzf", archive.toString()).directory(folder.toFile());
+        assertEquals(0, tar.inheritIO().start().waitFor());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "dledger, enableDLegerCommitLog",
+        "rocks, storeType=defaultRocksDB",
+        "single, useSingleRocksDBForAllConfigs",
+        "v2, configManagerVersion=v2",
+        "timer, timerRocksDBEnable",
+        "trans, transRocksDBEnable",
+        "pop, popConsumerKVServiceEnable",
+        "lmq, enableLmq",
+        "compact, cleanup.policy=COMPACTION"
+    })
+    void leavesAnotherFormatUntouched(String store, String setting) throws IOException {
+        assertRefused(store, setting);
+
+        Map<Path, Long> before = checksums(store);
+        for (String command : List.of("repair", "rebuild")) {
+            var said = new ByteArrayOutputStream();
+            var out = new PrintStream(said, true, StandardCharsets.UTF_8);
+            String[] words = {command, folder.resolve(store).toString()};
+            assertEquals(2, MqStore.run(words, out, out));
+            assertTrue(said.toString(StandardCharsets.UTF_8).contains(setting), said::toString);
+        }
+        assertEquals(before, checksums(store));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "storeType=defaultRocksDB",
+                "messageStorePlugIn=org.apache.rocketmq.tieredstore.TieredMessageStore"
+            })
+    void refusesASettingOnlyOnAStoreThatRocketMqWroteLast(String setting) throws IOException {
+        assertRefused("plain", setting, setting);
+
+        start("new", setting);
+        start("new", setting);
+        start("plain");
+        start("plain", setting);
+    }
+
+    @Test
+    void keepsQueuesWhoseLogIsElsewhere() throws IOException {
+        Files.move(folder.resolve("plain/commitlog"), folder.resolve("log"));
+
+        assertRefused("plain", "set storePathCommitLog");
+
+        start("plain", "storePathCommitLog=" + folder.resolve("log"));
+    }
+
+    @Test
+    void servesAStoreWithOnlyItsIndexInRocksDb() {
+        start("index", "indexRocksDBEnable=true", "timerRocksDBEnable=true");
+    }
+
+    @Test
+    void servesAStoreThatWentOnInFilesAfterAnotherFormat() throws IOException {
+        move("dledger", "plain", "dledger-n0");
+        move("rocks", "plain", "config/topics");
+        Path json = folder.resolve("plain/config/topics.json");
+        Files.setLastModifiedTime(json, FileTime.from(Instant.EPOCH));
+        assertRefused("plain", "config/topics");
+
+        Files.setLastModifiedTime(json, FileTime.from(Instant.parse("2100-01-01T00:00:00Z")));
+
+        start("plain");
+    }
+
+    @Test
+    void servesAStoreOnWhichThisBrokerHasBeenRunning() throws IOException {
+        start("plain");
+        move("pop", "plain", "kvStore");
+        move("v2", "plain", "config/rdb");
+
+        start("plain");
+    }
+
+    private void move(String from, String to, String name) throws IOException {
+        Files.move(folder.resolve(from).resolve(name), folder.resolve(to).resolve(name));
+    }
+
+    private void assertRefused(String store, String reason, String... settings) throws IOException {
+        Map<Path, Long> before = checksums(store);
+
+        String said = assertThrows(StoreException.class, () -> start(store, settings)).getMessage();
+
+        assertTrue(said.contains(reason) && said.contains("Nothing was changed"), said);
+        assertEquals(before, checksums(store));
+    }
+
+    private void start(String store, String... settings) {
+        List<String> words = new ArrayList<>(List.of(settings));
+        words.add("storePathRootDir=" + folder.resolve(store));
+        words.addAll(List.of("bindAddress=127.0.0.1", "brokerIP1=127.0.0.1", "listenPort=0"));
+        words.addAll(List.of("mappedFileSizeCommitLog=1m", "mappedFileSizeConsumeQueue=20000"));
+        words.addAll(List.of("maxMessageSize=64k", "mappedFileSizeTimerLog=104000"));
+        words.addAll(List.of("maxHashSlotNum=100", "maxIndexNum=1000"));
+        ConfigValues values = BrokerConfigKeys.SCHEMA.resolver().words(words).resolve();
+        StandaloneServer.start(folder, 0, values, Optional.empty()).close();
+    }
+
+    /** Of every file and folder. */
+    private Map<Path, Long> checksums(String store) throws IOException {
+        Map<Path, Long> sums = new TreeMap<>();
+        try (Stream<Path> paths = Files.walk(folder.resolve(store))) {
+            for (Path path : paths.toList()) {
+                CRC32 sum = new CRC32();
+                sum.update(Files.isDirectory(path) ? new byte[0] : Files.readAllBytes(path));
+                sums.put(path, sum.getValue());
+            }
+        }
+        return sums;
+    }
+}
