@@ -90,12 +90,18 @@ public final class ClientOffsets {
                         == ConsumerOffsets.NO_OFFSET) {
             return CommitResult.STORED; // the client has no offset, and neither has the group
         }
+        QueuePosition position = offsets.position(group, commit.topic(), commit.queueId());
+        if (awaitsAnswer
+                && position != null
+                && position.isResetPending()
+                && !consumers.find(group).hasMembers()) {
+            position.inform(client.remoteAddress()); // a tool, and no consumer is there to tell
+        }
         CommitResult result =
                 advance(group, commit.topic(), commit.queueId(), commit.commitOffset(), client);
         if (result != CommitResult.STALE) {
             return result;
         }
-        QueuePosition position = offsets.position(group, commit.topic(), commit.queueId());
         if (position == null
                 || !isDeliberate(
                         position,

@@ -234,6 +234,17 @@ class GroupPositionTest {
     }
 
     @Test
+    void aToolCompletesTheResetOfAStoppedGroupByACommitAtItsTarget() {
+        new Client().commit(1);
+        resetTo(2);
+
+        broker.call(update(2));
+        broker.call(update(5));
+
+        assertEquals(5, committed());
+    }
+
+    @Test
     void anExplicitOffsetNeedsNoForce() {
         new Client().commit(1);
         for (long offset : new long[] {3, 5}) {
