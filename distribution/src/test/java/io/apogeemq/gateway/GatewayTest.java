@@ -113,7 +113,7 @@ class GatewayTest {
         List<MessageQueue> queues = client.route("Routed").getMessageQueuesList();
 
         assertEquals(
-                List.of("a 0 READ_WRITE", "a 1 READ", "b 0 READ_WRITE", "b 1 READ"),
+                List.of("a 0 READ_WRITE", "b 0 READ_WRITE", "a 1 READ", "b 1 READ"),
                 queues.stream()
                         .map(
                                 it ->

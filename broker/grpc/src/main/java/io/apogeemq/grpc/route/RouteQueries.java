@@ -21,6 +21,9 @@ import io.apogeemq.grpc.message.TopicTypes;
 import io.apogeemq.grpc.status.Names;
 import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.grpc.status.Statuses;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -29,6 +32,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class RouteQueries {
     private static final int ANY_QUEUE = -1;
+
+    /** @param position spreads the readable queues of each broker evenly from 0 to 1 */
+    private record Placed(double position, MessageQueue queue) {}
 
     private RouteQueries() {}
 
@@ -58,8 +64,7 @@ public final class RouteQueries {
             throw new Refusal(
                     Code.TOPIC_NOT_FOUND, "topic '" + route.topic() + "' has just been deleted");
         }
-        QueryRouteResponse.Builder response =
-                QueryRouteResponse.newBuilder().setStatus(Statuses.OK);
+        List<Placed> placed = new ArrayList<>();
         for (Holder holder : route.offered()) {
             MessageQueue.Builder queue =
                     queue(topic, holder, endpoints)
@@ -67,11 +72,17 @@ public final class RouteQueries {
             // One queue without permissions, since SDKs take an empty route for a missing topic.
             int queues = Math.max(1, Math.max(holder.readQueues(), holder.writeQueues()));
             for (int id = 0; id < queues; id++) {
-                response.addMessageQueues(
-                        queue.setId(id).setPermission(permission(holder, id)).build());
+                queue.setId(id).setPermission(permission(holder, id));
+                placed.add(
+                        new Placed((double) id / Math.max(1, holder.readQueues()), queue.build()));
             }
         }
-        return response.build();
+        // A simple consumer asks the queues in turn, and waits at the broker of each.
+        placed.sort(Comparator.comparingDouble(Placed::position));
+        return QueryRouteResponse.newBuilder()
+                .setStatus(Statuses.OK)
+                .addAllMessageQueues(placed.stream().map(Placed::queue).toList())
+                .build();
     }
 
     /**
