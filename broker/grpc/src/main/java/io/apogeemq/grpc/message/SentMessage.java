@@ -12,12 +12,14 @@ import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.grpc.status.Refusal;
 import java.util.Map;
+import java.util.StringJoiner;
+import java.util.function.Predicate;
 
 /**
  * A message of a producer that has passed the checks, with the properties under which remoting clients
  * know its parts. Source: gRPC spec, "SendMessage".
  *
- * @param group empty unless it is a FIFO message
+ * @param group of a FIFO message; a delayed one may have one too
  * @param properties in their stored form
  * @param isPacked whether the body is still compressed
  */
@@ -36,6 +38,14 @@ public record SentMessage(
     private static final int MAX_PROPERTY_BYTES = 16 * 1024;
     private static final long MAX_RECOVERY_SECONDS = 3600;
 
+    /** Reserved names that Apache's proxy lets applications set, and whether a field of the message says the same. */
+    private static final Map<String, Predicate<SystemProperties>> SETTABLE =
+            Map.of(
+                    PropertyKeys.SHARDING_KEY, it -> !it.getMessageGroup().isEmpty(),
+                    PropertyKeys.TRACE_CONTEXT, it -> !it.getTraceContext().isBlank(),
+                    PropertyKeys.CHECK_IMMUNITY_TIME_IN_SECONDS,
+                            SystemProperties::hasOrphanedTransactionRecoveryDuration);
+
     /**
      * Checks and translates a message.
      *
@@ -47,17 +57,17 @@ public record SentMessage(
         MessageType type = type(system);
         requireBody(message.getBody(), maxBodyBytes);
         StringBuilder properties = new StringBuilder(256);
-        addUserProperties(message.getUserPropertiesMap(), properties);
+        addUserProperties(message.getUserPropertiesMap(), system, properties);
         addTagAndKeys(system, properties);
         add(properties, PropertyKeys.UNIQUE_KEY, id(system));
         add(
                 properties,
                 PropertyKeys.BORN_HOST,
                 plain(
-                        system.getBornHost().isEmpty() ? sender : system.getBornHost(),
+                        system.getBornHost().isBlank() ? sender : system.getBornHost(),
                         Code.BAD_REQUEST,
                         "born host"));
-        if (!system.getTraceContext().isEmpty()) {
+        if (!system.getTraceContext().isBlank()) {
             add(
                     properties,
                     PropertyKeys.TRACE_CONTEXT,
@@ -93,7 +103,7 @@ public record SentMessage(
                     Code.NOT_IMPLEMENTED,
                     "ApogeeMQ has no lite topics and no priorities: send the message without them");
         }
-        boolean isFifo = !system.getMessageGroup().isEmpty();
+        boolean isFifo = !system.getMessageGroup().isEmpty() && named != MessageType.DELAY;
         boolean isDelayed = system.hasDeliveryTimestamp();
         boolean isTransactional = named == MessageType.TRANSACTION;
         if ((isFifo && isDelayed) || (isTransactional && (isFifo || isDelayed))) {
@@ -146,7 +156,8 @@ public record SentMessage(
         return plain(id, Code.ILLEGAL_MESSAGE_ID, "message id");
     }
 
-    private static void addUserProperties(Map<String, String> user, StringBuilder properties) {
+    private static void addUserProperties(
+            Map<String, String> user, SystemProperties system, StringBuilder properties) {
         if (user.size() > MAX_USER_PROPERTIES) {
             throw new Refusal(
                     Code.MESSAGE_PROPERTIES_TOO_LARGE,
@@ -157,9 +168,8 @@ public record SentMessage(
                             + " are allowed");
         }
         for (Map.Entry<String, String> property : user.entrySet()) {
-            String name =
-                    plain(property.getKey(), Code.ILLEGAL_MESSAGE_PROPERTY_KEY, "property name");
-            if (PropertyKeys.isReserved(name)) {
+            String name = property.getKey();
+            if (PropertyKeys.isReserved(name) && !SETTABLE.containsKey(name)) {
                 throw new Refusal(
                         Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
                         "property name "
@@ -167,14 +177,16 @@ public record SentMessage(
                                 + " is reserved for the broker: use another one");
             }
             String value = property.getValue();
-            if (value.isEmpty() || hasControlCharacter(value)) {
+            if (hasControlCharacter(name) || hasControlCharacter(value)) {
                 throw new Refusal(
                         Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
-                        "the value of property "
-                                + Refusal.quoted(name)
-                                + " is empty or has a control character: leave it out, or encode it");
+                        "property " + Refusal.quoted(name) + " has a control character: encode it");
             }
-            add(properties, name, value);
+            // The stored form has no empty name or value.
+            boolean isReplaced = SETTABLE.containsKey(name) && SETTABLE.get(name).test(system);
+            if (!name.isEmpty() && !value.isEmpty() && !isReplaced) {
+                add(properties, name, value);
+            }
         }
     }
 
@@ -190,15 +202,20 @@ public record SentMessage(
         if (!tag.isEmpty()) {
             add(properties, PropertyKeys.TAGS, plain(tag, Code.ILLEGAL_MESSAGE_TAG, "tag"));
         }
-        if (system.getKeysCount() > 0) {
-            system.getKeysList().forEach(key -> plain(key, Code.ILLEGAL_MESSAGE_KEY, "key"));
-            add(properties, PropertyKeys.KEYS, String.join(" ", system.getKeysList()));
+        StringJoiner keys = new StringJoiner(" ");
+        for (String key : system.getKeysList()) {
+            if (!key.isEmpty()) {
+                keys.add(plain(key, Code.ILLEGAL_MESSAGE_KEY, "key"));
+            }
+        }
+        if (keys.length() > 0) {
+            add(properties, PropertyKeys.KEYS, keys.toString());
         }
     }
 
     private static void addOfType(MessageType type, Message message, StringBuilder properties) {
         SystemProperties system = message.getSystemProperties();
-        if (type == MessageType.FIFO) {
+        if (!system.getMessageGroup().isEmpty()) {
             String group =
                     plain(system.getMessageGroup(), Code.ILLEGAL_MESSAGE_GROUP, "message group");
             if (group.getBytes(UTF_8).length > MAX_GROUP_BYTES) {
@@ -211,7 +228,8 @@ public record SentMessage(
                                 + " bytes");
             }
             add(properties, PropertyKeys.SHARDING_KEY, group);
-        } else if (type == MessageType.DELAY) {
+        }
+        if (type == MessageType.DELAY) {
             add(
                     properties,
                     PropertyKeys.TIMER_DELIVER_MS,

@@ -54,7 +54,8 @@ class SentMessageTest {
                         Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
                         valid().putUserProperties("REAL_TOPIC", "Other")),
                 arguments(
-                        Code.ILLEGAL_MESSAGE_PROPERTY_KEY, valid().putUserProperties("empty", "")),
+                        Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
+                        valid().putUserProperties("line", "a\nb")),
                 arguments(Code.MESSAGE_PROPERTIES_TOO_LARGE, valid().putAllUserProperties(many)),
                 arguments(
                         Code.MESSAGE_PROPERTIES_TOO_LARGE,
@@ -127,7 +128,8 @@ class SentMessageTest {
         List<String> texts =
                 new ArrayList<>(
                         List.of("id", "tag", "key", "group", "host", "trace", "name", "value"));
-        texts.set(place, text);
+        boolean countsAsUnset = text.isBlank() && (place == 4 || place == 5); // host and trace
+        texts.set(place, countsAsUnset ? texts.get(place) : text);
         Message.Builder message =
                 with(it ->
                                 it.setMessageId(texts.get(0))
