@@ -80,14 +80,7 @@ public final class Claim implements AutoCloseable {
 
     /** Returns the first copy of a repeat, or takes the claim. On the thread {@code dedup}. */
     public Optional<FirstCopy> takeUnlessRepeat(AppendRequest message) {
-        Content content =
-                new Content(
-                        Content.Kind.of(message.topic()),
-                        message.flag(),
-                        message.sysFlag(),
-                        message.body(),
-                        Arrays.copyOf(message.properties(), message.propertiesLength()));
-        return sort(List.of(new Sent(content, fingerprint(message))), new ArrayList<>())
+        return sort(List.of(new Sent(Content.of(message), fingerprint(message))), new ArrayList<>())
                 .get(0)
                 .first();
     }
@@ -119,6 +112,7 @@ public final class Claim implements AutoCloseable {
      * @param fresh gets their indexes
      */
     private List<SortedBatch.Part> sort(List<Sent> messages, List<Integer> fresh) {
+        deduplicator().load(); // the topic may have got its window while the request waited
         RecentKeys keys = deduplicator().keys();
         long[] found = new long[messages.size()]; // for each new message
         List<SortedBatch.Part> parts = new ArrayList<>();

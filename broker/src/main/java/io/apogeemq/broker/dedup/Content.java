@@ -7,6 +7,7 @@ import io.apogeemq.common.message.PropertyScanner;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.common.message.SysFlag;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.file.MappedSlice;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -76,6 +77,15 @@ final class Content {
         this.compression = sysFlag & (SysFlag.COMPRESSED | SysFlag.COMPRESSION_MASK);
         this.body = body;
         this.properties = properties;
+    }
+
+    static Content of(AppendRequest message) {
+        return new Content(
+                Kind.of(message.topic()),
+                message.flag(),
+                message.sysFlag(),
+                message.body(),
+                Arrays.copyOf(message.properties(), message.propertiesLength()));
     }
 
     /** Of the only record of a slice. */

@@ -106,20 +106,26 @@ public final class Deduplicator implements AutoCloseable {
     }
 
     /**
-     * Continues a request on the thread {@code dedup}, when the keys are loaded.
+     * Continues a request on the thread {@code dedup}, when the keys are loaded if its topic needs them.
      *
      * @return false if too many requests wait and this one is one-way: it can't be refused, so the
      *     caller stores it without a comparison
      * @throws RequestRefused if too many requests wait
      */
     public boolean handOver(
-            RemotingCommand request, Reply reply, boolean isOnIoThread, RequestProcessor next) {
+            TopicConfig topic,
+            RemotingCommand request,
+            Reply reply,
+            boolean isOnIoThread,
+            RequestProcessor next) {
         Connection connection = reply.connection();
         RequestProcessor whenLoaded =
                 (kept, same) -> {
                     try {
-                        load();
-                        if (keys == null) {
+                        if (rules.of(topic) != null) {
+                            load();
+                        }
+                        if (isClosed && keys == null) {
                             same.fail(
                                     ResponseCode.SERVICE_NOT_AVAILABLE, "this master is stopping");
                         } else {
@@ -165,7 +171,7 @@ public final class Deduplicator implements AutoCloseable {
             return;
         }
         Recalls recalls = new Recalls(store, loaded, rules, ~seed);
-        firstCopies = new FirstCopies(store, recalls, isCommitted);
+        firstCopies = new FirstCopies(store, recalls::isRecalled, isCommitted);
         loadMillis = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - begin);
         keys = loaded;
         log.info(

@@ -20,14 +20,17 @@ import java.util.function.Predicate;
 final class FirstCopies {
     private final MessageStore store;
     private final AppendedRecords records;
-    private final Recalls recalls;
-    private final Predicate<SourceRecord> isCommitted;
+    private final Predicate<SourceRecord> isRecalled;
+    private final Predicate<SourceRecord> halfCounts;
 
-    FirstCopies(MessageStore store, Recalls recalls, Predicate<SourceRecord> isCommitted) {
+    FirstCopies(
+            MessageStore store,
+            Predicate<SourceRecord> isRecalled,
+            Predicate<SourceRecord> halfCounts) {
         this.store = store;
         this.records = store.appendedRecords();
-        this.recalls = recalls;
-        this.isCommitted = isCommitted;
+        this.isRecalled = isRecalled;
+        this.halfCounts = halfCounts;
     }
 
     /** The topic that the producer named. */
@@ -66,13 +69,13 @@ final class FirstCopies {
     }
 
     /**
-     * An open half message does not count: its producer may be asked about it any time now, and would
+     * An open half message rarely counts: its producer may be asked about it any time now, and would
      * roll back what it has only just begun. The check of transactions ends the earlier of two.
      */
     private boolean mayNeverArrive(SourceRecord record) {
         return switch (record.topic()) {
-            case TopicName.TRANSACTION_HALF -> !isCommitted.test(record);
-            case TopicName.TIMER_WHEEL -> recalls.isRecalled(record);
+            case TopicName.TRANSACTION_HALF -> !halfCounts.test(record);
+            case TopicName.TIMER_WHEEL -> isRecalled.test(record);
             default -> false;
         };
     }

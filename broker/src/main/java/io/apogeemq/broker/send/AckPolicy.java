@@ -23,7 +23,7 @@ import java.util.function.Function;
  * by the thread that advances it.
  *
  * <p>All have the same timeout, so the oldest expires first: one FIFO queue and one timer for its
- * head are enough.
+ * head are enough. Those whose producer has less patience are in a second queue, which is swept.
  *
  * <p>Threads: safe for any thread.
  */
@@ -78,6 +78,8 @@ public final class AckPolicy {
     /** The limit of the policy for sends: none but the configured one. */
     private static final long OF_PRODUCERS = Long.MAX_VALUE;
 
+    private static final long SWEEP_NANOS = Duration.ofMillis(25).toNanos();
+
     private final boolean waitsForFlush;
     private final AtomicLong configuredNanos; // written by: admin
     private final long maxTimeoutNanos;
@@ -87,6 +89,8 @@ public final class AckPolicy {
     private final Clock clock;
     private final ConcurrentLinkedQueue<ParkedAck> parked = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean timerIsSet = new AtomicBoolean();
+    private final ConcurrentLinkedQueue<ParkedAck> hurried = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean sweepIsSet = new AtomicBoolean();
 
     public AckPolicy(
             SendConfig config,
@@ -160,6 +164,16 @@ public final class AckPolicy {
      * @param producerWaits false if the producer does not want to wait
      */
     public void acknowledge(long endOffset, boolean producerWaits, Reply reply, Answers answers) {
+        acknowledge(endOffset, producerWaits, 0, reply, answers);
+    }
+
+    /** @param patienceMillis after which the producer needs an answer; 0 if it has not said that */
+    void acknowledge(
+            long endOffset,
+            boolean producerWaits,
+            int patienceMillis,
+            Reply reply,
+            Answers answers) {
         if (maxTimeoutNanos != OF_PRODUCERS) {
             replicas.mustConfirm(endOffset);
         }
@@ -172,6 +186,17 @@ public final class AckPolicy {
             return;
         }
         long timeoutNanos = Math.min(configuredNanos.get(), maxTimeoutNanos);
+        long patienceNanos = TimeUnit.MILLISECONDS.toNanos(patienceMillis);
+        if (patienceNanos > 0 && patienceNanos < timeoutNanos) {
+            ParkedAck ack =
+                    new ParkedAck(reply, answers, endOffset, clock.nanoTime() + patienceNanos);
+            confirmed.onReached(endOffset, ack);
+            if (!ack.isAnswered()) {
+                hurried.add(ack);
+                schedule(sweepIsSet, this::sweep, SWEEP_NANOS);
+            }
+            return;
+        }
         ParkedAck ack = new ParkedAck(reply, answers, endOffset, clock.nanoTime() + timeoutNanos);
         parked.add(ack);
         confirmed.onReached(endOffset, ack);
@@ -204,14 +229,32 @@ public final class AckPolicy {
     }
 
     private void setTimer(long delayNanos) {
-        if (!timerIsSet.compareAndSet(false, true)) {
+        schedule(timerIsSet, this::expire, delayNanos);
+    }
+
+    private void schedule(AtomicBoolean isSet, Runnable task, long delayNanos) {
+        if (!isSet.compareAndSet(false, true)) {
             return;
         }
         try {
-            timer.schedule(this::expire, delayNanos, TimeUnit.NANOSECONDS);
+            timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             // The broker is closing: closing the store completes all parked answers.
-            timerIsSet.set(false);
+            isSet.set(false);
+        }
+    }
+
+    private void sweep() {
+        sweepIsSet.set(false);
+        long now = clock.nanoTime();
+        for (ParkedAck ack : hurried) {
+            if (now - ack.deadlineNanos >= 0) {
+                ack.expire();
+            }
+        }
+        hurried.removeIf(ParkedAck::isAnswered);
+        if (!hurried.isEmpty()) {
+            schedule(sweepIsSet, this::sweep, SWEEP_NANOS);
         }
     }
 

@@ -20,4 +20,7 @@ public interface OpenTransactions {
      * io threads.
      */
     boolean isCommitted(SourceRecord half);
+
+    /** Whether a half message is open, and most of the time before its producer is asked is still left. */
+    boolean isFresh(SourceRecord half);
 }

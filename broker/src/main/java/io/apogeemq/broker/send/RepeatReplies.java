@@ -4,6 +4,7 @@ import io.apogeemq.broker.dedup.FirstCopy;
 import io.apogeemq.broker.dedup.SortedBatch;
 import io.apogeemq.remoting.protocol.send.DedupFields;
 import io.apogeemq.remoting.protocol.send.DedupFields.Place;
+import io.apogeemq.remoting.protocol.send.SendHints;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.append.BatchOutcome;
 import java.util.ArrayList;
@@ -27,12 +28,14 @@ final class RepeatReplies {
     }
 
     /** Answers a single message with the receipt of its first copy. */
-    void acknowledge(String topic, FirstCopy first, PropertyRewrite repeat, Reply reply) {
+    void acknowledge(
+            String topic, FirstCopy first, PropertyRewrite repeat, SendHints hints, Reply reply) {
         String otherId = first.uniqueKey().equals(repeat.uniqueKey()) ? "" : first.uniqueKey();
         Place place = new Place(first.queueId(), first.queueOffset(), otherId);
         ackPolicy.acknowledge(
                 first.endOffset(),
                 repeat.waits(),
+                hints.patienceMillis(),
                 reply,
                 replies.storedAt(
                         first.offsetId(),
@@ -51,6 +54,7 @@ final class RepeatReplies {
             int queueId,
             Optional<BatchOutcome.Appended> appended,
             PropertyRewrite properties,
+            SendHints hints,
             Reply reply) {
         StringJoiner offsetIds = new StringJoiner(",");
         List<Place> places = new ArrayList<>();
@@ -72,6 +76,7 @@ final class RepeatReplies {
         ackPolicy.acknowledge(
                 endOffset,
                 properties.waits(),
+                hints.patienceMillis(),
                 reply,
                 replies.storedAt(
                         offsetIds.toString(),

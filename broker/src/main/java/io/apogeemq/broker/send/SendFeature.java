@@ -10,6 +10,7 @@ import static io.apogeemq.remoting.code.RequestCode.SEND_REPLY_MESSAGE_V2;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.dedup.Deduplicator;
+import io.apogeemq.broker.dedup.NamedCopies;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.flow.FlowFeature;
 import io.apogeemq.broker.group.GroupFeature;
@@ -75,6 +76,7 @@ public final class SendFeature {
                         needs.timers,
                         needs.acks,
                         newDeduplicator(topics, stats, needs),
+                        new NamedCopies(host.store(), needs.transactions::isFresh),
                         host.admin(),
                         host.clock());
         host.live().onChange(() -> sends.change(config.get()));

@@ -5,6 +5,7 @@ import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.dedup.Claim;
 import io.apogeemq.broker.dedup.Deduplicator;
 import io.apogeemq.broker.dedup.FirstCopy;
+import io.apogeemq.broker.dedup.NamedCopies;
 import io.apogeemq.broker.dedup.SortedBatch;
 import io.apogeemq.broker.group.RetryRules;
 import io.apogeemq.broker.stats.BrokerStats;
@@ -22,6 +23,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.send.DedupFields;
+import io.apogeemq.remoting.protocol.send.SendHints;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
@@ -80,6 +82,7 @@ public final class SendProcessor implements RequestProcessor {
     private final OpenTransactions transactions;
     private final LongToIntFunction timersInSecond;
     private final Deduplicator deduplicator;
+    private final NamedCopies namedCopies;
     private final Executor admin;
     private final MessageChecks checks;
     private final BrokerStats stats;
@@ -106,6 +109,7 @@ public final class SendProcessor implements RequestProcessor {
             LongToIntFunction timersInSecond,
             AckPolicy ackPolicy,
             Deduplicator deduplicator,
+            NamedCopies namedCopies,
             Executor admin,
             Clock clock) {
         InetAddress ip = identity.inetAddress();
@@ -118,6 +122,7 @@ public final class SendProcessor implements RequestProcessor {
         this.transactions = transactions;
         this.timersInSecond = timersInSecond;
         this.deduplicator = deduplicator;
+        this.namedCopies = namedCopies;
         this.admin = admin;
         this.clock = clock;
         this.checks = new MessageChecks(identity, live);
@@ -175,14 +180,16 @@ public final class SendProcessor implements RequestProcessor {
                 createTopicFirst(header, request, reply);
                 return;
             }
+            SendHints hints = SendHints.read(fields);
             if (thread != On.DEDUP
-                    && deduplicator.mustWait(topic, reply.connection())
-                    && waitsForComparison(request, reply, thread)) {
+                    && (hints.isRepeat() || deduplicator.mustWait(topic, reply.connection()))
+                    && waitsForComparison(topic, request, reply, thread)) {
                 return;
             }
             int queueId = checks.queueId(topic, header, reply.connection());
             boolean isBatch = header.batch() || request.code() == RequestCode.SEND_BATCH_MESSAGE;
             PropertyRewrite properties = rewritten(header.topic(), fields, propertiesField);
+            scratch.get().setHints(hints);
             if (isBatch) {
                 storeBatch(header, topic, queueId, properties, request, reply, thread);
             } else {
@@ -256,16 +263,24 @@ public final class SendProcessor implements RequestProcessor {
                         properties.bytes(),
                         0,
                         properties.length());
+        SendHints hints = scratch.get().hints();
+        if (hints.isRepeat() && thread == On.DEDUP) {
+            Optional<FirstCopy> first = namedCopies.of(topic, message, hints.firstCopies());
+            if (first.isPresent()) {
+                repeats.acknowledge(header.topic(), first.get(), properties, hints, reply);
+                return;
+            }
+        }
         Claim claim = scratch.get().claim();
         boolean deduplicates = claim.begin(topic);
         if (deduplicates && !claim.tryTake(message)) {
             if (thread == On.DEDUP) {
                 Optional<FirstCopy> first = claim.takeUnlessRepeat(message);
                 if (first.isPresent()) {
-                    repeats.acknowledge(header.topic(), first.get(), properties, reply);
+                    repeats.acknowledge(header.topic(), first.get(), properties, hints, reply);
                     return;
                 }
-            } else if (waitsForComparison(request, reply, thread)) {
+            } else if (waitsForComparison(topic, request, reply, thread)) {
                 return;
             }
         }
@@ -283,6 +298,7 @@ public final class SendProcessor implements RequestProcessor {
         ackPolicy.acknowledge(
                 receipt.endOffset(),
                 properties.waits(),
+                hints.patienceMillis(),
                 reply,
                 replies.stored(
                         receipt.physicalOffset(),
@@ -326,9 +342,14 @@ public final class SendProcessor implements RequestProcessor {
      * Rare: a message may have been sent before, and only the disk can tell. False for a one-way send
      * that finds no room to wait.
      */
-    private boolean waitsForComparison(RemotingCommand request, Reply reply, On thread) {
+    private boolean waitsForComparison(
+            TopicConfig topic, RemotingCommand request, Reply reply, On thread) {
         return deduplicator.handOver(
-                request, reply, thread == On.IO, (kept, same) -> process(kept, same, On.DEDUP));
+                topic,
+                request,
+                reply,
+                thread == On.IO,
+                (kept, same) -> process(kept, same, On.DEDUP));
     }
 
     private void requireRoomForTransaction(boolean isDelayed) {
@@ -387,6 +408,15 @@ public final class SendProcessor implements RequestProcessor {
                         header.reconsumeTimes(),
                         body,
                         scratch.get().batches());
+        SendHints hints = scratch.get().hints();
+        if (hints.isRepeat() && thread == On.DEDUP) {
+            Optional<SortedBatch> first = namedCopies.of(topic, batch, hints.firstCopies());
+            if (first.isPresent()) {
+                repeats.acknowledge(
+                        first.get(), queueId, Optional.empty(), properties, hints, reply);
+                return;
+            }
+        }
         Claim claim = scratch.get().claim();
         boolean deduplicates = claim.begin(topic);
         if (deduplicates && !claim.tryTake(batch)) {
@@ -394,7 +424,7 @@ public final class SendProcessor implements RequestProcessor {
                 storeWithoutRepeats(batch, claim, properties, reply);
                 return;
             }
-            if (waitsForComparison(request, reply, thread)) {
+            if (waitsForComparison(topic, request, reply, thread)) {
                 return;
             }
         }
@@ -402,6 +432,7 @@ public final class SendProcessor implements RequestProcessor {
             ackPolicy.acknowledge(
                     appended.endOffset(),
                     properties.waits(),
+                    hints.patienceMillis(),
                     reply,
                     replies.stored(
                             appended.physicalOffsets(),
@@ -414,12 +445,15 @@ public final class SendProcessor implements RequestProcessor {
 
     private void storeWithoutRepeats(
             BatchAppendRequest batch, Claim claim, PropertyRewrite properties, Reply reply) {
+        SendHints hints = scratch.get().hints();
         SortedBatch sorted = claim.takeUnlessRepeats(batch);
         if (!sorted.newMessages().hasRemaining()) {
-            repeats.acknowledge(sorted, batch.queueId(), Optional.empty(), properties, reply);
+            repeats.acknowledge(
+                    sorted, batch.queueId(), Optional.empty(), properties, hints, reply);
         } else if (append(batch.withEncoded(sorted.newMessages()), claim, reply, On.DEDUP)
                 instanceof BatchOutcome.Appended appended) {
-            repeats.acknowledge(sorted, batch.queueId(), Optional.of(appended), properties, reply);
+            repeats.acknowledge(
+                    sorted, batch.queueId(), Optional.of(appended), properties, hints, reply);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.apogeemq.broker.send;
 
 import io.apogeemq.broker.dedup.Claim;
+import io.apogeemq.remoting.protocol.send.SendHints;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.HostAddress;
 import java.net.InetSocketAddress;
@@ -20,6 +21,7 @@ final class SendScratch {
     private final AppendReceipt receipt = new AppendReceipt();
     private final InetSocketAddress[] peers = new InetSocketAddress[ADDRESSES];
     private final HostAddress[] hosts = new HostAddress[ADDRESSES];
+    private SendHints hints = SendHints.NONE;
 
     SendScratch(PropertyRewrite properties, BatchRewrite batches, Claim claim) {
         this.properties = properties;
@@ -37,6 +39,15 @@ final class SendScratch {
 
     Claim claim() {
         return claim;
+    }
+
+    /** Of the current request. */
+    SendHints hints() {
+        return hints;
+    }
+
+    void setHints(SendHints hints) {
+        this.hints = hints;
     }
 
     /** Receives the result of the current append. */

@@ -1,14 +1,17 @@
 package io.apogeemq.broker.transaction;
 
+import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.copy.SourceRecord;
 import io.apogeemq.broker.send.OpenTransactions;
+import io.apogeemq.store.MessageStore;
 
 /**
  * What sends need to know about half messages.
  *
  * <p>Threads: see {@link OpenTransactions}.
  */
-record SentHalves(HalfMessages halves, HalfReader reader) implements OpenTransactions {
+record SentHalves(HalfMessages halves, HalfReader reader, MessageStore store, LiveConfig live)
+        implements OpenTransactions {
 
     @Override
     public boolean hasRoom() {
@@ -25,5 +28,13 @@ record SentHalves(HalfMessages halves, HalfReader reader) implements OpenTransac
         HalfState known = halves.state(half.queueOffset());
         HalfState state = known == HalfState.ENDED ? reader.howEnded(new HalfRecord(half)) : known;
         return state == HalfState.COMMITTED;
+    }
+
+    @Override
+    public boolean isFresh(SourceRecord record) {
+        HalfRecord half = new HalfRecord(record);
+        long immunity = half.immunityMillis(TransactionConfig.read(live.values()).timeout());
+        return halves.state(record.queueOffset()) == HalfState.OPEN
+                && half.ageMillis(store.now()) < immunity / 4;
     }
 }

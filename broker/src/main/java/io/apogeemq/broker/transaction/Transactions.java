@@ -28,6 +28,7 @@ public final class Transactions implements Deliveries.Guest {
     private final HalfMessages halves = new HalfMessages();
     private final ConsumerOffsets offsets;
     private final MessageStore store;
+    private final LiveConfig live;
     private final OpRecords opRecords;
     private final EndTransactionProcessor processor;
     private final TransactionAdmin admin;
@@ -53,6 +54,7 @@ public final class Transactions implements Deliveries.Guest {
         BrokerIdentity identity = broker.identity;
         this.offsets = broker.offsets;
         this.store = broker.store;
+        this.live = broker.live;
         HalfReader reader = new HalfReader(store);
         this.opRecords = new OpRecords(halves, store, offsets, identity.storeHost(), broker.clock);
         new HalfRecovery(store, offsets, halves, opRecords).run(copiedBelow);
@@ -101,7 +103,7 @@ public final class Transactions implements Deliveries.Guest {
 
     /** Where sends register half messages. */
     public OpenTransactions open() {
-        return new SentHalves(halves, new HalfReader(store));
+        return new SentHalves(halves, new HalfReader(store), store, live);
     }
 
     /** Reads the open transactions; may wait for the disk. */

@@ -75,6 +75,15 @@ public interface Destination {
         };
     }
 
+    /** The queue of an earlier attempt, for as long as its broker has a master and the queue is writable. */
+    static Destination again(Target earlier, Destination otherwise) {
+        return (route, isSuspect) ->
+                route.holderNamed(earlier.brokerName())
+                        .filter(it -> it.isUp() && earlier.queueId() < it.writeQueues())
+                        .flatMap(it -> target(it, earlier.queueId()))
+                        .or(() -> otherwise.in(route, isSuspect));
+    }
+
     /** The queue that Apache's proxy chooses for a message group, whether or not its master is up. */
     static Destination queueOf(String messageGroup) {
         int hash = messageGroup.hashCode();

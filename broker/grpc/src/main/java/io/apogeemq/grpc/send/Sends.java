@@ -20,21 +20,28 @@ import io.apogeemq.grpc.cluster.Target;
 import io.apogeemq.grpc.message.Bodies;
 import io.apogeemq.grpc.message.SentMessage;
 import io.apogeemq.grpc.message.TopicTypes;
+import io.apogeemq.grpc.send.UnconfirmedSends.Stored;
 import io.apogeemq.grpc.status.Names;
 import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.grpc.status.Statuses;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.send.DedupFields;
+import io.apogeemq.remoting.protocol.send.SendHints;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.remoting.protocol.send.SendMessageResponseHeader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Handles SendMessage. The request names no broker, so the queue is chosen here. Several messages are
  * stored in one queue, all or none.
+ *
+ * <p>A send that is stored but not safe fails, and the SDK repeats it. The repeat goes to the same master and
+ * names the first copy, so the master only waits for that once more.
  *
  * <p>Hot path: the body is copied once from gRPC's buffers and once into the frame for the master.
  */
@@ -44,7 +51,11 @@ public final class Sends {
     /** As the topic to copy when one is missing, this lets no broker create it. */
     private static final String NO_TEMPLATE = "";
 
+    /** The master's answer must be here before the call ends, or nobody knows what it has stored. */
+    private static final long MARGIN_MILLIS = 300;
+
     private final int maxMessageBytes;
+    private final UnconfirmedSends unconfirmed = new UnconfirmedSends();
 
     public Sends(int maxMessageBytes) {
         this.maxMessageBytes = maxMessageBytes;
@@ -157,20 +168,54 @@ public final class Sends {
         SentMessage first = messages.get(0);
         boolean isBatch = messages.size() > 1;
         ByteString body = isBatch ? batch(call, messages) : first.body();
+        Optional<Stored> earlier = unconfirmed.find(call.client(), topic, first.id());
+        Destination usual =
+                first.group().isEmpty()
+                        ? Destination.anyQueue(call.client().nextTurn())
+                        : Destination.queueOf(first.group());
         return call.forward(
                 topic,
-                first.type() == MessageType.FIFO
-                        ? Destination.queueOf(first.group())
-                        : Destination.anyQueue(call.client().nextTurn()),
+                earlier.isEmpty() ? usual : Destination.again(earlier.get().target(), usual),
                 target ->
                         Request.once(
                                 isBatch
                                         ? RequestCode.SEND_BATCH_MESSAGE
                                         : RequestCode.SEND_MESSAGE_V2,
-                                header(topic, target, first, isBatch)
-                                        .asV2(isBatch ? "" : first.properties()),
+                                hints(call, target, earlier)
+                                        .around(
+                                                header(topic, target, first, isBatch)
+                                                        .asV2(isBatch ? "" : first.properties())),
                                 body),
-                (target, answer) -> response(target, answer, messages));
+                (target, answer) -> {
+                    if (isUnconfirmed(answer)) {
+                        String ids = SendMessageResponseHeader.read(answer.fields()).msgId();
+                        unconfirmed.add(call.client(), topic, first.id(), new Stored(target, ids));
+                        call.avoid(target); // new messages can be safe at another master
+                    } else if (earlier.isPresent() && answer.code() == ResponseCode.SUCCESS) {
+                        unconfirmed.remove(call.client(), topic, first.id());
+                    }
+                    return response(target, answer, messages);
+                });
+    }
+
+    private static SendHints hints(Call call, Target target, Optional<Stored> earlier) {
+        long left = call.millisLeft();
+        boolean isThere =
+                earlier.isPresent()
+                        && earlier.get().target().brokerName().equals(target.brokerName());
+        return new SendHints(
+                (int) Math.max(1, left - Math.min(MARGIN_MILLIS, left / 4)),
+                isThere ? earlier.get().offsetIds() : "");
+    }
+
+    private static boolean isUnconfirmed(RemotingCommand answer) {
+        return switch (answer.code()) {
+            case ResponseCode.FLUSH_DISK_TIMEOUT,
+                    ResponseCode.FLUSH_SLAVE_TIMEOUT,
+                    ResponseCode.SLAVE_NOT_AVAILABLE ->
+                    answer.fields().has("msgId");
+            default -> false;
+        };
     }
 
     private ByteString batch(Call call, List<SentMessage> messages) {
