@@ -49,6 +49,7 @@ final class OldTransactions implements Check {
                                             Kind.OLD_TRANSACTIONS,
                                             Severity.WARNING,
                                             master.about().inTopic(oldest.topic()))
+                                    .variant(oldest.checks() == 0 ? "unasked" : "")
                                     .text("producerGroup", producerGroup)
                                     .count("count", old.size())
                                     .text("msgId", oldest.msgId())

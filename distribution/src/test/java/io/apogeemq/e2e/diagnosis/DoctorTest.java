@@ -355,6 +355,27 @@ class DoctorTest {
     }
 
     @Test
+    void aTransactionWhoseProducerHasNotComeBackAfterARestart() {
+        servers.setTime(System.currentTimeMillis() - 360_000);
+        servers.start("a", "transactionTimeOut=600000");
+        patient.createTopic("Orders", 1);
+        try (TransactionProducer producer =
+                servers.transactions(message -> TransactionState.UNKNOWN)) {
+            producer.send(
+                    Message.builder("Orders").body("open").build(),
+                    message -> TransactionState.UNKNOWN);
+        }
+        servers.stop("a");
+        servers.setTime(System.currentTimeMillis());
+
+        servers.start("a");
+
+        Finding finding = patient.found(Kind.OLD_TRANSACTIONS);
+        assertSays(finding, "has not asked producer group T about at least 1 open transaction");
+        assertEquals("unasked", finding.variant());
+    }
+
+    @Test
     void aTopicThatHasBeenMovedRaisesNoAlarm() {
         servers.start("a", "brokerName=a");
         servers.start("b", "brokerName=b");
