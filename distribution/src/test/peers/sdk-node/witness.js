@@ -51,6 +51,14 @@ const scenarios = {
     assert.ok(bodies.get("compressed") === "large".repeat(50_000), "the large body differs");
   },
 
+  async large(producer) {
+    await producer.send(message("plain", { body: Buffer.alloc(4 * 1024 * 1024 - 10) }));
+    const keys = ["k0", "k1", "k2", "k3"];
+    await Promise.all(keys.map((key) => producer.send(message(key))));
+
+    await receiveExactly(keys);
+  },
+
   // No listener fails: this SDK would make a dead letter at once, also with Apache's proxy.
   async fifo(producer) {
     const sent = { first: [], second: [] };

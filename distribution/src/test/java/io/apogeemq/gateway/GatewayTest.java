@@ -437,7 +437,7 @@ class GatewayTest {
     void aGroupThatMayNotBeCreatedIsRefused() throws InterruptedException {
         cluster.topic("Strict", 1, b);
 
-        Stubs.TelemetryStream stream = client.asConsumer("Unknown", "Strict");
+        Stubs.TelemetryStream stream = client.speaking("JAVA").asConsumer("Unknown", "Strict");
 
         assertRefused(Code.CONSUMER_GROUP_NOT_FOUND, "updateSubGroup", stream.next().getStatus());
         assertEquals(io.grpc.Status.Code.NOT_FOUND, stream.awaitEnd().getCode());

@@ -84,17 +84,27 @@ final class Stubs implements AutoCloseable {
     }
 
     Stubs(NettyChannelBuilder builder) {
+        this(builder, Integer.MAX_VALUE);
+    }
+
+    Stubs(NettyChannelBuilder builder, int maxResponseBytes) {
         headers.put(key("x-mq-client-id"), id);
         channel =
                 builder.proxyDetector(address -> null)
                         .disableRetry()
-                        .maxInboundMessageSize(Integer.MAX_VALUE)
+                        .maxInboundMessageSize(maxResponseBytes)
                         .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
                         .build();
     }
 
     static Metadata.Key<String> key(String name) {
         return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+    }
+
+    /** Names the language as an SDK does. */
+    Stubs speaking(String language) {
+        headers.put(key("x-mq-language"), language);
+        return this;
     }
 
     Stubs signedBy(String user, String secret, Instant time) throws GeneralSecurityException {

@@ -21,9 +21,11 @@ import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentRequestBody;
+import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /** Groups of clients: their settings, connected members, filters and queue locks. */
@@ -49,6 +51,7 @@ public final class GroupFeature {
             RebalanceNotice notice) {}
 
     private final Tables tables;
+    private final HeartbeatProcessor clients;
 
     public GroupFeature(
             FeatureHost host,
@@ -59,7 +62,7 @@ public final class GroupFeature {
             Optional<GroupFeature> before) {
         tables = before.isPresent() ? before.get().tables : open(host, state.journal(), topics);
 
-        var clients =
+        clients =
                 new HeartbeatProcessor(
                         consumers(),
                         producers(),
@@ -124,6 +127,11 @@ public final class GroupFeature {
                 new FilterTable(),
                 modes,
                 notice);
+    }
+
+    /** Sets who is told the group and connection of a consumer that says it leaves. Must not block. */
+    public void onConsumerLeft(BiConsumer<String, Connection> listener) {
+        clients.onLeft(listener);
     }
 
     public GroupConfigs configs() {

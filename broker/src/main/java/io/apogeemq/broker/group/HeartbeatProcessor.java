@@ -19,8 +19,10 @@ import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.heartbeat.UnregisterClientRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,6 +75,7 @@ public final class HeartbeatProcessor {
     private final RetryTopics retryTopics;
     private final FilterTable filters;
     private final LogThrottle invalidFilters = new LogThrottle(WARNING_INTERVAL, Clock.SYSTEM);
+    private volatile BiConsumer<String, Connection> onLeft = (group, connection) -> {};
 
     /**
      * @param executor creates retry topics
@@ -174,6 +177,10 @@ public final class HeartbeatProcessor {
         return true;
     }
 
+    void onLeft(BiConsumer<String, Connection> listener) {
+        onLeft = listener;
+    }
+
     /** Handles UNREGISTER_CLIENT. */
     public void unregister(RemotingCommand request, Reply reply) {
         var header = UnregisterClientRequestHeader.read(request.fields());
@@ -182,6 +189,7 @@ public final class HeartbeatProcessor {
         }
         if (!header.consumerGroup().isEmpty()) {
             consumers.leave(header.consumerGroup(), header.clientId(), reply.connection());
+            onLeft.accept(header.consumerGroup(), reply.connection());
         }
         reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
     }

@@ -213,6 +213,8 @@ public final class PopFeature {
                 .forEach(it -> popped.findOrAdd(it.consumerGroup(), it.topic()));
         host.onStart(keeper::start);
         host.onStop("leases", keeper);
+        needs.groups.onConsumerLeft(
+                (group, holder) -> popped.giveBack(group, holder, clock.millis()));
 
         var gate =
                 new PopGate(host, needs.pulls.checks(), needs.groups, needs.flow.reads(), popped);

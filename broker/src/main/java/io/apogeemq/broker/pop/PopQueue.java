@@ -6,6 +6,7 @@ import io.apogeemq.broker.offset.OffsetRow;
 import io.apogeemq.broker.pop.Leases.Grant;
 import io.apogeemq.broker.pop.Leases.State;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
+import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -271,6 +272,16 @@ final class PopQueue {
         }
         Grant grant = leases.grant(index);
         return OptionalLong.of(grant.isOrderly() ? grant.popTime() : changedAt);
+    }
+
+    /** Ends the leases that are held for a connection, after a second for its last acks. No attempt counts. */
+    synchronized void giveBackHeld(Connection holder, long now) {
+        for (int index = leases.first(); index != Leases.NONE; index = leases.after(index)) {
+            Grant grant = leases.grant(index);
+            if (leases.state(index) == State.OUT && holder.equals(grant.holder())) {
+                change(leases.offset(index), grant.popTime(), now, now + 1000, true);
+            }
+        }
     }
 
     /** Takes back a message that did not leave the broker. */

@@ -2,6 +2,7 @@ package io.apogeemq.broker.pop;
 
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.pull.LongPollTable;
+import io.apogeemq.remoting.transport.Connection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +93,16 @@ final class PopTopics {
             popped.close();
             if (ofGroup.byTopic.isEmpty()) {
                 byGroup.remove(popped.group());
+            }
+        }
+    }
+
+    /** Gives back what was held for a consumer that has left. */
+    void giveBack(String group, Connection holder, long now) {
+        OfGroup ofGroup = byGroup.get(group);
+        if (ofGroup != null) {
+            for (PopTopic topic : ofGroup.byTopic.values()) {
+                topic.knownQueues().forEach(queue -> queue.giveBackHeld(holder, now));
             }
         }
     }

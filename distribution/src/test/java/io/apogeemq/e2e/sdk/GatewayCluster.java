@@ -146,12 +146,12 @@ final class GatewayCluster implements AutoCloseable {
         }
     }
 
-    void awaitDeadLetter(String group, String key) {
+    void awaitDeadLetter(String group, String... keys) {
         String topic = GroupName.deadLetterTopic(group);
         Deadline.await(() -> admin.topics().findRoute(topic).isPresent(), () -> "no " + topic);
         Received dead = new Received();
         clients.consumer(group + "-dead", topic, dead);
-        dead.awaitExactly(Set.of(key));
+        dead.awaitExactly(Set.of(keys));
     }
 
     @Override

@@ -98,6 +98,18 @@ class NodeSdkIT {
     }
 
     @Test
+    void messagesAboveFourMebibytesBecomeDeadLettersAndHoldUpNoOther() {
+        String topic = cluster.remoteTopic("large");
+        Message compressed =
+                Message.builder(topic).keys("compressed").body(new byte[4 << 20]).build();
+        cluster.clients().producer().send(compressed);
+
+        play(topic);
+
+        cluster.awaitDeadLetter(topic, "compressed", "plain");
+    }
+
+    @Test
     void pushConsumersKeepTheOrderOfMessageGroups() {
         cluster.groupWithOneRetry("fifo", true);
         play(cluster.topic("fifo", "FIFO"));

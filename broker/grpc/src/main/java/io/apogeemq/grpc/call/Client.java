@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -30,10 +31,14 @@ public final class Client {
         CompletableFuture<TelemetryCommand> ask(String nonce, TelemetryCommand command);
     }
 
+    /** A master that renews leases of a group for this client. */
+    public record Lender(String address, String group) {}
+
     private static final int BYTES_OF_CONNECTIONS = 4096;
     private static final int BYTES_OF_A_NAME = 512;
 
     private final String id;
+    private final Sdk sdk;
     private final Peer peer;
     private final Charge charge;
     private final BrokerConnections brokers;
@@ -41,6 +46,8 @@ public final class Client {
     private final Recent<SubscriptionGroupConfig> groups = new Recent<>(this);
     private final Set<String> published = new LinkedHashSet<>();
     private final Set<Runnable> waitingCalls = new HashSet<>();
+    private final Set<Lender> lenders = new HashSet<>();
+    private OptionalLong usualWaitMillis = OptionalLong.empty();
     private Optional<ConsumerData> consuming = Optional.empty();
     private Optional<Commands> commands = Optional.empty();
     private Forwarded lastAccepted;
@@ -48,8 +55,9 @@ public final class Client {
     private int silentSweeps;
     private boolean isClosed;
 
-    Client(String id, Forwarded identity, Peer peer, Peers.Connector connector) {
+    Client(String id, Sdk sdk, Forwarded identity, Peer peer, Peers.Connector connector) {
         this.id = id;
+        this.sdk = sdk;
         this.peer = peer;
         this.lastAccepted = identity;
         this.charge = new Charge(peer);
@@ -59,6 +67,10 @@ public final class Client {
 
     public String id() {
         return id;
+    }
+
+    public Sdk sdk() {
+        return sdk;
     }
 
     /** The memory of its topics and subscriptions. */
@@ -100,6 +112,26 @@ public final class Client {
                                         + 2L * it.subString().length()
                                         + 160L * it.tagsSet().size())
                 .sum();
+    }
+
+    /** How long its receives wait, if its settings say that. */
+    public OptionalLong usualWaitMillis() {
+        return usualWaitMillis;
+    }
+
+    public void waitUsually(long millis) {
+        usualWaitMillis = OptionalLong.of(millis);
+    }
+
+    public Set<Lender> lenders() {
+        return Collections.unmodifiableSet(lenders);
+    }
+
+    public void borrowFrom(Lender lender) {
+        if (!lenders.contains(lender)) {
+            chargeName();
+            lenders.add(lender);
+        }
     }
 
     public Optional<Commands> commands() {

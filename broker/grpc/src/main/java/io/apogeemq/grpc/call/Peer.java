@@ -56,7 +56,8 @@ final class Peer {
     }
 
     /** The client that makes a call, which is added if it is new. */
-    Client client(String id, Forwarded identity) {
+    Client client(Metadata headers, Forwarded identity) {
+        String id = headers.get(Identities.CLIENT_ID);
         if (id == null || id.isBlank() || id.length() > MAX_ID_CHARS) {
             throw new Refusal(
                     Code.CLIENT_ID_REQUIRED,
@@ -74,7 +75,8 @@ final class Peer {
                                 + MAX_CLIENTS
                                 + " clients: open another one");
             }
-            client = new Client(id, identity, this, shared.connector);
+            Sdk sdk = Sdk.of(headers.get(Identities.LANGUAGE));
+            client = new Client(id, sdk, identity, this, shared.connector);
             clients.put(key, client);
         }
         client.markActive();

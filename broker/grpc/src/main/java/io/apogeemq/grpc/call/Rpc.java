@@ -37,7 +37,7 @@ final class Rpc<Q, R> extends ServerCall.Listener<InputStream> implements Respon
         ArrivingBytes.reportTo(this);
         try {
             Forwarded identity = peer.identity(headers);
-            Client client = peer.client(headers.get(Identities.CLIENT_ID), identity);
+            Client client = peer.client(headers, identity);
             call = new Call(peer, client, identity, Context.current().getDeadline());
             call.charge().add(0);
             handler = definition.handlers().apply(call, this);

@@ -1,5 +1,7 @@
 package io.apogeemq.grpc.group;
 
+import apache.rocketmq.v2.ClientType;
+import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.HeartbeatRequest;
 import apache.rocketmq.v2.HeartbeatResponse;
 import apache.rocketmq.v2.NotifyClientTerminationResponse;
@@ -10,12 +12,14 @@ import io.apogeemq.grpc.call.Futures;
 import io.apogeemq.grpc.call.Request;
 import io.apogeemq.grpc.cluster.Route;
 import io.apogeemq.grpc.status.Names;
+import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.grpc.status.Statuses;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
 import io.apogeemq.remoting.protocol.heartbeat.HeartbeatData;
 import io.apogeemq.remoting.protocol.heartbeat.ProducerData;
+import io.apogeemq.remoting.protocol.heartbeat.UnregisterClientRequestHeader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,6 +40,13 @@ public final class Registration {
     /** A master that is slower gets the next heartbeat, in ten seconds. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
+    /** Apache's proxy has this code for a client whose settings it lacks. */
+    private static final Refusal NO_STREAM =
+            new Refusal(
+                    Code.UNRECOGNIZED_CLIENT_TYPE,
+                    "this producer has no telemetry stream at this gateway, so it can't be asked about"
+                            + " its open transactions: if that lasts, restart it");
+
     private Registration() {}
 
     /** Handles Heartbeat. */
@@ -52,7 +63,14 @@ public final class Registration {
                         call,
                         client.commands().isPresent() ? client.published() : Set.of(),
                         consumer)
-                .thenApply(done -> HeartbeatResponse.newBuilder().setStatus(Statuses.OK).build());
+                .thenApply(
+                        done -> {
+                            if (request.getClientType() == ClientType.PRODUCER
+                                    && client.commands().isEmpty()) {
+                                throw NO_STREAM;
+                            }
+                            return HeartbeatResponse.newBuilder().setStatus(Statuses.OK).build();
+                        });
     }
 
     /** Handles NotifyClientTermination. Masters notice the end of the client's connections. */
@@ -61,11 +79,21 @@ public final class Registration {
         return at(call, call.home(), List.of(), Optional.empty())
                 .thenApply(
                         allowed -> {
+                            call.client().lenders().forEach(it -> leave(call, it));
                             call.client().close();
                             return NotifyClientTerminationResponse.newBuilder()
                                     .setStatus(Statuses.OK)
                                     .build();
                         });
+    }
+
+    /** The end of a connection leaves the leases to their time, since the client may still be at work. */
+    private static void leave(Call call, Client.Lender master) {
+        var header = new UnregisterClientRequestHeader(call.client().id(), "", master.group());
+        call.ask(
+                master.address(),
+                Request.repeatable(RequestCode.UNREGISTER_CLIENT, header),
+                answer -> null);
     }
 
     /** Succeeds if a broker has accepted the client, and none has refused its rights. */

@@ -57,11 +57,21 @@ public final class DeliveredMessages {
             ByteString plainBody,
             Resource topic,
             SystemProperties.Builder system) {
-        Message.Builder message = Message.newBuilder().setTopic(topic).setBody(plainBody);
-        md5.update(plainBody.asReadOnlyByteBuffer());
+        return withBody(stored, plainBody, topic, system.setBodyEncoding(Encoding.IDENTITY));
+    }
+
+    /** The same with the body still compressed. Apache's proxy calls every format GZIP. */
+    public Message packed(MessageExt stored, Resource topic, SystemProperties.Builder system) {
+        ByteString body = UnsafeByteOperations.unsafeWrap(stored.body());
+        return withBody(stored, body, topic, system.setBodyEncoding(Encoding.GZIP));
+    }
+
+    private Message withBody(
+            MessageExt stored, ByteString body, Resource topic, SystemProperties.Builder system) {
+        Message.Builder message = Message.newBuilder().setTopic(topic).setBody(body);
+        md5.update(body.asReadOnlyByteBuffer());
         system.setMessageId(stored.msgId())
                 .setMessageType(type(stored.properties()))
-                .setBodyEncoding(Encoding.IDENTITY)
                 .setBodyDigest(
                         Digest.newBuilder()
                                 .setType(DigestType.MD5)

@@ -14,6 +14,7 @@ import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
+import java.util.OptionalLong;
 
 /**
  * A ReceiveMessage request that has passed the checks.
@@ -43,13 +44,16 @@ record Pop(
     /** Messages that come after the call has ended are still given back. */
     private static final long GRACE_MILLIS = 3000;
 
-    /** @throws Refusal with the code of the part that is wrong */
-    static Pop of(ReceiveMessageRequest request) {
+    /**
+     * @param usualWaitMillis of the client's settings; old SDKs name their wait only there
+     * @throws Refusal with the code of the part that is wrong
+     */
+    static Pop of(ReceiveMessageRequest request, OptionalLong usualWaitMillis) {
         Resource topic = request.getMessageQueue().getTopic();
         long waitMillis =
                 request.hasLongPollingTimeout()
                         ? Times.millis(request.getLongPollingTimeout())
-                        : USUAL_WAIT_MILLIS;
+                        : usualWaitMillis.orElse(USUAL_WAIT_MILLIS);
         if (waitMillis < 0) {
             throw new Refusal(
                     Code.ILLEGAL_POLLING_TIME,

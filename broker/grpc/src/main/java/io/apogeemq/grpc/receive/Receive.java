@@ -6,8 +6,11 @@ import apache.rocketmq.v2.ReceiveMessageResponse;
 import apache.rocketmq.v2.Status;
 import apache.rocketmq.v2.SystemProperties;
 import com.google.protobuf.ByteString;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.grpc.call.Call;
+import io.apogeemq.grpc.call.Client;
 import io.apogeemq.grpc.call.Responses;
+import io.apogeemq.grpc.call.Sdk;
 import io.apogeemq.grpc.call.StreamHandler;
 import io.apogeemq.grpc.cluster.Destination;
 import io.apogeemq.grpc.cluster.Target;
@@ -36,6 +39,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Messages are unpacked and sent only as fast as the client reads. SDKs pass none of them on before the
  * stream has ended, so if it does not end well, all go back to the master without counting as an attempt.
+ *
+ * <p>A message above gRPC's usual limit would end the stream each time. It becomes a dead letter if the SDK is
+ * known to have that limit. If that is not known, it travels alone, and a failure counts as an attempt.
  */
 public final class Receive implements StreamHandler<ReceiveMessageRequest> {
     private static final Logger log = LoggerFactory.getLogger(Receive.class);
@@ -44,6 +50,10 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
     private static final Duration STALL = Duration.ofSeconds(30);
 
     private static final Duration CLEAN_UP = Duration.ofSeconds(5);
+
+    /** A client's refusal of a large message is noticed only while the stream is open. */
+    private static final long REFUSAL_MILLIS = 250;
+
     private static final ReceiveMessageResponse FOUND = status(Statuses.OK);
     private static final Refusal NOTHING = new Refusal(Code.MESSAGE_NOT_FOUND, "no new message");
 
@@ -59,6 +69,8 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
     private int sent; // of the leased ones
     private int unpackedBytes; // of the last one that was sent
     private boolean isUnpacking;
+    private boolean isOnTrial; // the only message may be too large for the client
+    private boolean isFinishing;
 
     public Receive(Call call, Responses<ReceiveMessageResponse> out, int maxMessageBytes) {
         this.call = call;
@@ -72,7 +84,7 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
 
     @Override
     public void onRequest(ReceiveMessageRequest request) {
-        pop = Pop.of(request);
+        pop = Pop.of(request, call.client().usualWaitMillis());
         String topic = pop.topic().getName();
         long waitEndNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pop.waitMillis());
         call.client().addWaiting(endWait);
@@ -126,6 +138,9 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
             throw NOTHING;
         }
         subscribe();
+        if (pop.isHeld()) {
+            call.client().borrowFrom(new Client.Lender(from.address(), pop.group()));
+        }
         call.charge().add(answer.body().readableBytes());
         translation = new DeliveredMessages();
         out.send(FOUND);
@@ -171,13 +186,21 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
                                 }
                             });
         }
-        if (sent == leased.size()) {
-            out.send(
-                    ReceiveMessageResponse.newBuilder()
-                            .setDeliveryTimestamp(Times.timestamp(System.currentTimeMillis()))
-                            .build());
-            out.complete();
+        if (sent == leased.size() && !isOnTrial) {
+            finish();
+        } else if (isOnTrial && !isFinishing && out.isReady()) {
+            isFinishing = true;
+            long millis = Math.min(REFUSAL_MILLIS, call.millisLeft() / 2);
+            call.ioThread().schedule(this::finish, millis, TimeUnit.MILLISECONDS);
         }
+    }
+
+    private void finish() {
+        out.send(
+                ReceiveMessageResponse.newBuilder()
+                        .setDeliveryTimestamp(Times.timestamp(System.currentTimeMillis()))
+                        .build());
+        out.complete();
     }
 
     private void sendNext(ByteString plain, Throwable failure) {
@@ -186,22 +209,22 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
         }
         PoppedMessage next = leased.get(sent);
         try {
-            if (failure != null) {
-                throw Statuses.refusal(failure);
+            ReceiveMessageResponse response = response(next, plain, failure);
+            boolean isRisky = call.client().sdk().mayReject(response);
+            if (isRisky && sent > 0) {
+                giveBackFrom(sent);
+                return;
             }
-            if (next.message().isCompressed()) {
+            if (failure == null && next.message().isCompressed()) {
                 call.charge().add(plain.size());
                 unpackedBytes = plain.size();
             }
-            SystemProperties.Builder system =
-                    SystemProperties.newBuilder()
-                            .setReceiptHandle(ReceiptHandle.of(next).text())
-                            .setInvisibleDuration(Times.duration(pop.invisibleMillis()));
-            out.send(
-                    ReceiveMessageResponse.newBuilder()
-                            .setMessage(translation.of(next.message(), plain, pop.topic(), system))
-                            .build());
+            if (isRisky) {
+                giveBackFrom(1);
+                isOnTrial = true;
+            }
             sent++;
+            out.send(response);
         } catch (RuntimeException e) {
             Refusal refusal = Statuses.refusal(e);
             if (refusal.code() == Code.TOO_MANY_REQUESTS) {
@@ -214,7 +237,38 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
         }
     }
 
-    /** No SDK could read it, and it must not hold up the others. */
+    /** @param failure why the body could not be unpacked; null if it is plain */
+    private ReceiveMessageResponse response(
+            PoppedMessage next, ByteString plain, Throwable failure) {
+        Sdk sdk = call.client().sdk();
+        SystemProperties.Builder system =
+                SystemProperties.newBuilder()
+                        .setReceiptHandle(ReceiptHandle.of(next).text())
+                        .setInvisibleDuration(Times.duration(pop.invisibleMillis()));
+        ReceiveMessageResponse.Builder builder = ReceiveMessageResponse.newBuilder();
+        if (failure == null) {
+            builder.setMessage(translation.of(next.message(), plain, pop.topic(), system));
+        } else {
+            Refusal refusal = Statuses.refusal(failure);
+            if (refusal.code() != Code.MESSAGE_BODY_TOO_LARGE || !sdk.unpacks()) {
+                throw refusal;
+            }
+            builder.setMessage(translation.packed(next.message(), pop.topic(), system));
+        }
+        ReceiveMessageResponse response = builder.build();
+        if (sdk.rejects(response)) {
+            throw new Refusal(
+                    Code.MESSAGE_BODY_TOO_LARGE,
+                    "with its properties it has "
+                            + response.getSerializedSize()
+                            + " bytes, and the consumer's SDK takes "
+                            + Sdk.USUAL_RESPONSE_BYTES
+                            + ": send less, or read it with the Java SDK");
+        }
+        return response;
+    }
+
+    /** The client can't read it, and it must not hold up the others. */
     private void deadLetter(PoppedMessage unreadable, Refusal reason) {
         log.warn(
                 "a message can't be delivered over gRPC, and goes to the dead letters: {} group={} topic={} msgId={}",
@@ -222,7 +276,11 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
                 pop.group(),
                 pop.topic().getName(),
                 unreadable.message().msgId());
-        leases().deadLetter(ReceiptHandle.of(unreadable), unreadable.message().msgId());
+        if (pop.topic().getName().equals(GroupName.deadLetterTopic(pop.group()))) {
+            leases().ack(unreadable.receipt()); // a copy would come again, without end
+        } else {
+            leases().deadLetter(ReceiptHandle.of(unreadable), unreadable.message().msgId());
+        }
     }
 
     private void watchProgress() {
@@ -258,9 +316,21 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
         if (stallCheck != null) {
             stallCheck.cancel(false);
         }
-        if (!isDelivered) {
+        if (!isDelivered && isOnTrial && !leased.isEmpty()) {
+            countAttempt(leased.remove(0));
+        } else if (!isDelivered) {
             giveBackFrom(0);
         }
+    }
+
+    private void countAttempt(PoppedMessage large) {
+        log.warn(
+                "a consumer has not taken a message above gRPC's usual limit of 4 MiB, which counts as a"
+                        + " failed attempt: raise the client's limit, or send less group={} topic={} msgId={}",
+                pop.group(),
+                pop.topic().getName(),
+                large.message().msgId());
+        leases().change(large.receipt(), 0, false);
     }
 
     private void giveBackFrom(int index) {

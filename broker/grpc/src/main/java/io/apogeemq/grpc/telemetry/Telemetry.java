@@ -4,14 +4,19 @@ import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.TelemetryCommand;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.LogThrottle;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.grpc.call.Call;
 import io.apogeemq.grpc.call.Client;
 import io.apogeemq.grpc.call.Futures;
 import io.apogeemq.grpc.call.Responses;
+import io.apogeemq.grpc.call.Sdk;
 import io.apogeemq.grpc.call.StreamHandler;
 import io.apogeemq.grpc.group.Groups;
 import io.apogeemq.grpc.group.Registration;
 import io.apogeemq.grpc.group.Subscriptions;
+import io.apogeemq.grpc.message.Times;
 import io.apogeemq.grpc.status.Names;
 import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.grpc.status.Statuses;
@@ -25,18 +30,26 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One telemetry stream. SDKs don't start before their settings are answered, and open the stream again when
  * it ends. It carries the commands of masters only after a broker has accepted its signature.
  */
 public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.Commands {
+    private static final Logger log = LoggerFactory.getLogger(Telemetry.class);
+    private static final LogThrottle TOO_LARGE =
+            new LogThrottle(Duration.ofMinutes(1), Clock.SYSTEM);
+
     /** A starting SDK gives up sooner, but one that has reconnected can still use a late answer. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     /** Brokers wait ten seconds for what they have asked. */
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(9);
 
+    private static final SubscriptionGroupConfig USUAL_GROUP =
+            SubscriptionGroupConfig.builder("usual").build();
     private static final int MAX_TOPICS = 4096;
     private static final int BYTES_OF_A_TOPIC = 2048; // while it is asked for
 
@@ -145,7 +158,14 @@ public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.
             return answerProducer(call, settings);
         }
         if (settings.hasSubscription()) {
-            return answerConsumer(call, settings);
+            if (type == ClientType.SIMPLE_CONSUMER
+                    && settings.getSubscription().hasLongPollingTimeout()) {
+                client.waitUsually(
+                        Times.millis(settings.getSubscription().getLongPollingTimeout()));
+            }
+            return CompletableFuture.completedFuture(settings)
+                    .thenCompose(it -> answerConsumer(call, it))
+                    .exceptionallyCompose(failure -> answerWithoutGroup(call, settings, failure));
         }
         throw new Refusal(
                 Code.UNRECOGNIZED_CLIENT_TYPE,
@@ -199,8 +219,40 @@ public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.
                 .thenApply(config -> ClientSettings.ofConsumer(settings, config));
     }
 
+    /**
+     * Python's SDK would wait for its settings for ever, so its receives give the reason. Java's start
+     * fails, as with Apache's proxy. Other failures get no usual settings: the group may be orderly.
+     */
+    private CompletableFuture<Settings> answerWithoutGroup(
+            Call call, Settings settings, Throwable failure) {
+        Refusal refusal = Statuses.refusal(failure);
+        boolean hasNoGroup =
+                refusal.code() == Code.CONSUMER_GROUP_NOT_FOUND
+                        || refusal.code() == Code.ILLEGAL_CONSUMER_GROUP;
+        if (!hasNoGroup || client.sdk() == Sdk.JAVA) {
+            throw refusal;
+        }
+        return Registration.atMasters(call, Set.of(), Optional.empty())
+                .thenApply(accepted -> ClientSettings.ofConsumer(settings, USUAL_GROUP));
+    }
+
     @Override
     public boolean tell(TelemetryCommand command) {
+        if (client.sdk().rejects(command)) { // it would end the stream, and the commands behind it
+            long suppressed = TOO_LARGE.pass();
+            if (suppressed != LogThrottle.SUPPRESSED) {
+                log.warn(
+                        "a client can't be asked about a transaction, because its SDK takes 4 MiB and"
+                                + " the message is larger clientId={} msgId={} suppressed={}",
+                        client.id(),
+                        command.getRecoverOrphanedTransactionCommand()
+                                .getMessage()
+                                .getSystemProperties()
+                                .getMessageId(),
+                        suppressed);
+            }
+            return false;
+        }
         boolean isReady = out.isReady();
         if (isReady) {
             out.send(command);
@@ -210,6 +262,9 @@ public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.
 
     @Override
     public CompletableFuture<TelemetryCommand> ask(String nonce, TelemetryCommand command) {
+        if (client.sdk().rejects(command)) {
+            return CompletableFuture.failedFuture(silence("takes no message above 4 MiB"));
+        }
         if (!tell(command)) {
             return CompletableFuture.failedFuture(silence("does not read its telemetry stream"));
         }
