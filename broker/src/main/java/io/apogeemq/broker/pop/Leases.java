@@ -37,7 +37,7 @@ final class Leases {
      * What all leases of one pop have in common.
      *
      * @param holder null unless they are held
-     * @param dropsExpired see {@link PopGate#dropsExpired}
+     * @param prefetcher null unless the consumer is one
      */
     record Grant(
             long popTime,
@@ -45,7 +45,11 @@ final class Leases {
             boolean isOrderly,
             String attemptId,
             Connection holder,
-            boolean dropsExpired) {}
+            Prefetcher prefetcher) {
+        boolean dropsExpired() {
+            return prefetcher != null;
+        }
+    }
 
     private static final State[] STATES = State.values();
     private static final int MIN_CAPACITY = 64;
@@ -284,7 +288,7 @@ final class Leases {
                                     isOrderly,
                                     isOrderly ? attemptId : "",
                                     null,
-                                    false));
+                                    null));
             change(
                     index,
                     STATES[Objects.checkIndex(flags / 2, State.ENDING.ordinal())],

@@ -178,7 +178,7 @@ abstract class Poll implements Waiter {
     }
 
     /** It may have been woken for a message that the others have not heard of. */
-    private void passOn() {
+    final void passOn() {
         for (PopQueue queue : popped.knownQueues()) {
             if (ask.hasWork(queue, parts.store)) {
                 popped.offer(queue);

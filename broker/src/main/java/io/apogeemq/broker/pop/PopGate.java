@@ -19,6 +19,8 @@ import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageReads;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +37,11 @@ final class PopGate {
     private static final Logger log = LoggerFactory.getLogger(PopGate.class);
     private static final int MAX_ATTEMPT_ID_CHARS = 256;
     private static final long RECHECK_NANOS = Duration.ofMillis(100).toNanos();
+
+    static final Hold OVERLOADED =
+            new Hold(
+                    "this consumer lets its messages expire; lower popBatchNums or raise popInvisibleTime",
+                    RECHECK_NANOS);
 
     /** @param nanos when to look again at the latest */
     record Hold(String why, long nanos) {}
@@ -54,6 +61,8 @@ final class PopGate {
     private final PopTopics popped;
     private final LogThrottle warnings;
     private final LongAdder atLimit = new LongAdder();
+    private final Map<Connection, Map<String, Prefetcher>> prefetchers =
+            new ConcurrentHashMap<>(); // by group
     private volatile Limits limits; // written by: admin
 
     PopGate(
@@ -69,6 +78,7 @@ final class PopGate {
         this.popped = popped;
         this.warnings = new LogThrottle(Duration.ofMinutes(1), host.clock());
         this.limits = Limits.of(host.live().values());
+        host.onDisconnect(prefetchers::remove);
         host.live().onChange(() -> limits = Limits.of(host.live().values()));
     }
 
@@ -147,15 +157,24 @@ final class PopGate {
     }
 
     /**
-     * Whether a pop comes from Apache's push consumer. It pops more than it can work on, drops what expires meanwhile
-     * without calling its listener, and reports a failure by changing the invisible time. Our consumers and the
-     * gateway announce CONSUME_POP, and Apache's proxy joins no group. Hot.
+     * Null unless a pop comes from Apache's push consumer. Our consumers and the gateway announce CONSUME_POP, and
+     * Apache's proxy joins no group. Hot.
      */
-    boolean dropsExpired(Ask ask, Connection connection) {
-        return !ask.isOrderly()
-                && groups.consumers()
+    Prefetcher prefetcherOrNull(Ask ask, Connection connection) {
+        if (ask.isOrderly()
+                || !groups.consumers()
                         .find(ask.group())
-                        .hasMember(connection, ConsumeType.CONSUME_PASSIVELY);
+                        .hasMember(connection, ConsumeType.CONSUME_PASSIVELY)) {
+            return null;
+        }
+        Prefetcher found =
+                prefetchers
+                        .computeIfAbsent(connection, any -> new ConcurrentHashMap<>())
+                        .computeIfAbsent(ask.group(), any -> new Prefetcher());
+        if (!connection.isOpen()) {
+            prefetchers.remove(connection);
+        }
+        return found;
     }
 
     GroupPace paceOrNull(Ask ask) {

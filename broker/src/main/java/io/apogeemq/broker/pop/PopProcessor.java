@@ -87,6 +87,12 @@ final class PopProcessor implements RequestProcessor {
         @Override
         void look(PopTopic topic, int queues, boolean mayBlock) {
             long now = parts.clock().millis();
+            Prefetcher prefetcher = parts.gate().prefetcherOrNull(ask, reply().connection());
+            if (prefetcher != null && prefetcher.isOverloaded(now)) {
+                passOn();
+                await(PopGate.OVERLOADED, true, mayBlock);
+                return;
+            }
             var records =
                     new PoppedRecords(
                             new Leases.Grant(
@@ -95,7 +101,7 @@ final class PopProcessor implements RequestProcessor {
                                     ask.isOrderly(),
                                     ask.attemptId(),
                                     header.hold() ? reply().connection() : null,
-                                    parts.gate().dropsExpired(ask, reply().connection())));
+                                    prefetcher));
             GroupPace pace = parts.gate().paceOrNull(ask);
             int messages =
                     pace == null ? header.maxMsgNums() : pace.trimMessages(header.maxMsgNums());
@@ -120,6 +126,9 @@ final class PopProcessor implements RequestProcessor {
             if (records.messages() > 0) {
                 if (pace != null) {
                     pace.use(records.messages(), records.bytes());
+                }
+                if (prefetcher != null) {
+                    prefetcher.popped(records.grant().deadline());
                 }
                 deliver(records, round.rest(), mayBlock);
             } else if (round.hasSkippedCold()) {

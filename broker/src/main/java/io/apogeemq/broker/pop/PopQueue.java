@@ -238,10 +238,13 @@ final class PopQueue {
         int index = leases.find(offset);
         Validity validity = validity(index, offset, popTime);
         if (validity == Validity.VALID) {
-            boolean wasOrderly = leases.grant(index).isOrderly();
+            Grant grant = leases.grant(index);
             leases.remove(index);
             settle();
-            if (wasOrderly && leases.size() == leases.count(State.READY)) {
+            if (grant.dropsExpired()) {
+                grant.prefetcher().acknowledged();
+            }
+            if (grant.isOrderly() && leases.size() == leases.count(State.READY)) {
                 owner.offer(this);
             }
         }
@@ -350,6 +353,8 @@ final class PopQueue {
         Outcome outcome = outcome(index);
         if (outcome == Outcome.FAILED) {
             leases.setAttempts(index, leases.attempts(index) + 1);
+        } else if (outcome == Outcome.LAPSED) {
+            leases.grant(index).prefetcher().lapsed();
         }
         int failures = leases.attempts(index);
         boolean mayLeave = outcome != Outcome.RETURNED;
@@ -415,7 +420,7 @@ final class PopQueue {
             return;
         }
         offsets.commit(owner.group(), topic, queueId, committed); // follows a reset
-        var grant = new Grant(0, 0, false, "", null, false);
+        var grant = new Grant(0, 0, false, "", null, null);
         for (next = Math.max(next, begin); next < end && leases.size() < max; next++) {
             leases.setState(leases.add(next, grant), State.READY);
         }

@@ -129,7 +129,7 @@ class PopPowerCutTest {
         var records =
                 new PoppedRecords(
                         new Leases.Grant(
-                                clock.millis(), clock.millis() + 1000, isOrderly, "", null, false));
+                                clock.millis(), clock.millis() + 1000, isOrderly, "", null, null));
         var ask = new Ask("G", TOPIC, -1, EntryFilter.ALL, isOrderly, "", true);
         new Round(store, ask, records, 1 + random.nextInt(4), 1 << 20, 1000, true)
                 .takeFrom(topic, 1, true);

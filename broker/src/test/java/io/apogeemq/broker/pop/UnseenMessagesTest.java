@@ -70,6 +70,22 @@ class UnseenMessagesTest {
     }
 
     @Test
+    void anOverloadedConsumerGetsNothingUntilAllThatItHasIsExpired() {
+        join("CONSUME_PASSIVELY");
+        group.send(0, "m".repeat(16).split(""));
+        assertEquals(16, group.pop("maxMsgNums", 16, "invisibleTime", 30_000).size());
+        assertEquals(1, group.pop("invisibleTime", 90_000).size());
+
+        broker.skip(Duration.ofSeconds(30));
+        broker.awaitVisible("%RETRY%TGroup_T", 0, 16);
+
+        assertEquals(List.of(), group.pop());
+        join("CONSUME_PASSIVELY");
+        broker.skip(Duration.ofSeconds(60));
+        assertFalse(group.next().isEmpty());
+    }
+
+    @Test
     void eachExpiryOfOurOwnConsumersCounts() {
         join("CONSUME_POP");
 
