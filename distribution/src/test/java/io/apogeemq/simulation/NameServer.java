@@ -6,7 +6,9 @@ import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.namesrv.BrokerMemberGroup;
+import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerRequestHeader;
+import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.Reply;
@@ -29,6 +31,7 @@ final class NameServer {
                 ProcessorTable.builder()
                         .on(RequestCode.REGISTER_BROKER, this::register)
                         .on(RequestCode.GET_BROKER_MEMBER_GROUP, this::members)
+                        .on(RequestCode.GET_BROKER_CLUSTER_INFO, this::cluster)
                         .build();
         machine.server(ServerConfig.onPort(PORT), table, ConnectionListener.NONE).start();
     }
@@ -41,15 +44,25 @@ final class NameServer {
     }
 
     private void members(RemotingCommand request, Reply reply) {
+        answer(
+                reply,
+                new BrokerMemberGroup(BrokerHost.CLUSTER, BrokerHost.NAME, addresses()).toJson());
+    }
+
+    /** A broker asks for this if its request for the members has timed out. */
+    private void cluster(RemotingCommand request, Reply reply) {
+        var group = new BrokerData(BrokerHost.CLUSTER, BrokerHost.NAME, addresses(), false, "");
+        answer(reply, new ClusterInfo(Map.of(BrokerHost.NAME, group), Map.of()).toJson());
+    }
+
+    private SortedMap<Long, String> addresses() {
         registered.keySet().removeIf(connection -> !connection.isOpen());
         SortedMap<Long, String> addresses = new TreeMap<>();
         registered.values().forEach(it -> addresses.put(it.brokerId(), it.brokerAddr()));
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS,
-                        null,
-                        CommandHeader.EMPTY,
-                        new BrokerMemberGroup(BrokerHost.CLUSTER, BrokerHost.NAME, addresses)
-                                .toJson()));
+        return addresses;
+    }
+
+    private static void answer(Reply reply, byte[] body) {
+        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, CommandHeader.EMPTY, body));
     }
 }
