@@ -55,6 +55,7 @@ class ForeignStoreTest {
         "trans, transRocksDBEnable",
         "pop, popConsumerKVServiceEnable",
         "lmq, enableLmq",
+        "tiered, messageStorePlugIn",
         "compact, cleanup.policy=COMPACTION"
     })
     void leavesAnotherFormatUntouched(String store, String setting) throws IOException {
