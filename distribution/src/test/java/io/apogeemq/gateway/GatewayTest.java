@@ -184,7 +184,7 @@ class GatewayTest {
 
         SystemProperties system = got.getSystemProperties();
         assertEquals(
-                sent.build(),
+                sent.putUserProperties("TRACE_CONTEXT", "00-trace").build(), // as Apache's proxy
                 got.toBuilder()
                         .setSystemProperties(
                                 system.toBuilder()

@@ -105,11 +105,10 @@ public final class DeliveredMessages {
                     system.getDeadLetterQueueBuilder().setTopic(value);
             case PropertyKeys.DLQ_ORIGIN_MESSAGE_ID ->
                     system.getDeadLetterQueueBuilder().setMessageId(value);
-            default -> {
-                if (!PropertyKeys.isReserved(name)) {
-                    message.putUserProperties(name, value);
-                }
-            }
+            default -> {}
+        }
+        if (SentMessage.isSettable(name)) {
+            message.putUserProperties(name, value);
         }
     }
 

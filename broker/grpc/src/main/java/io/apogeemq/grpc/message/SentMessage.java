@@ -156,6 +156,11 @@ public record SentMessage(
         return plain(id, Code.ILLEGAL_MESSAGE_ID, "message id");
     }
 
+    /** Whether an application may send a property of this name. */
+    static boolean isSettable(String name) {
+        return !PropertyKeys.isReserved(name) || SETTABLE.containsKey(name);
+    }
+
     private static void addUserProperties(
             Map<String, String> user, SystemProperties system, StringBuilder properties) {
         if (user.size() > MAX_USER_PROPERTIES) {
@@ -169,7 +174,7 @@ public record SentMessage(
         }
         for (Map.Entry<String, String> property : user.entrySet()) {
             String name = property.getKey();
-            if (PropertyKeys.isReserved(name) && !SETTABLE.containsKey(name)) {
+            if (!isSettable(name)) {
                 throw new Refusal(
                         Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
                         "property name "
