@@ -28,6 +28,8 @@
         <!-- How often KilledMasterIT and CopyIT kill a broker. -->
         <dedup.kills>1</dedup.kills>
         <copy.kills>2</copy.kills>
+        <!-- How many seeds DifferentialIT plays. -->
+        <differential.seeds>3</differential.seeds>
         <!-- SoakIT: how long it runs (0: not at all), messages a second, and the seed of its faults (0: any). -->
         <soak.minutes>0</soak.minutes>
         <soak.rate>2000</soak.rate>
@@ -483,6 +485,7 @@
                                 <failover.rounds>${failover.rounds}</failover.rounds>
                                 <dedup.kills>${dedup.kills}</dedup.kills>
                                 <copy.kills>${copy.kills}</copy.kills>
+                                <differential.seeds>${differential.seeds}</differential.seeds>
                                 <soak.minutes>${soak.minutes}</soak.minutes>
                                 <soak.rate>${soak.rate}</soak.rate>
                                 <soak.seed>${soak.seed}</soak.seed>
@@ -510,6 +513,7 @@
                 <failover.rounds>10</failover.rounds>
                 <dedup.kills>20</dedup.kills>
                 <copy.kills>20</copy.kills>
+                <differential.seeds>200</differential.seeds>
                 <soak.minutes>60</soak.minutes>
             </properties>
         </profile>

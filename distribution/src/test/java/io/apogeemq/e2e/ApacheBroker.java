@@ -18,6 +18,7 @@ public final class ApacheBroker implements AutoCloseable {
     private final String nameServers;
     private final String address;
     private final Path configFile;
+    private Path proxyFile; // null: no proxy
     private OsProcess process;
     private int starts;
 
@@ -54,25 +55,46 @@ public final class ApacheBroker implements AutoCloseable {
         }
     }
 
-    /** One of Apache's programs, started. */
+    /** One of Apache's servers, started. */
     static OsProcess java(Path folder, String name, String heap, String main, Path config) {
+        return java(
+                folder,
+                name,
+                heap,
+                Peer.ROCKETMQ_5.serverClassPath(),
+                " boot success. ",
+                List.of(main, "-c", config.toString()));
+    }
+
+    private static OsProcess java(
+            Path folder,
+            String name,
+            String heap,
+            String classPath,
+            String readyText,
+            List<String> program) {
+        List<String> command =
+                QuickJvm.command(
+                        heap,
+                        "-XX:MaxDirectMemorySize=1g",
+                        "-Dtls.server.mode=disabled", // making a key doubles the start
+                        "-Duser.home=" + folder.resolve("home"),
+                        "-cp",
+                        classPath);
+        command.addAll(program);
         OsProcess process =
-                OsProcess.start(
-                        name,
-                        folder,
-                        Map.of("ROCKETMQ_HOME", folder.toString()),
-                        QuickJvm.command(
-                                heap,
-                                "-XX:MaxDirectMemorySize=256m",
-                                "-Dtls.server.mode=disabled", // making a key doubles the start
-                                "-Duser.home=" + folder.resolve("home"),
-                                "-cp",
-                                Peer.ROCKETMQ_5.serverClassPath(),
-                                main,
-                                "-c",
-                                config.toString()));
-        process.awaitLine(line -> line.contains(" boot success. "), "that it has started");
+                OsProcess.start(name, folder, Map.of("ROCKETMQ_HOME", folder.toString()), command);
+        process.awaitLine(line -> line.contains(readyText), "that it has started");
         return process;
+    }
+
+    /** Has the next start run the proxy in the broker's process. */
+    void addProxy(int grpcPort) {
+        String json =
+                """
+                {"rocketMQClusterName":"DefaultCluster","grpcServerPort":%d,"remotingListenPort":%d}"""
+                        .formatted(grpcPort, TestPorts.next());
+        proxyFile = config(folder, "proxy.json", List.of(json));
     }
 
     public Path configFile() {
@@ -86,13 +108,22 @@ public final class ApacheBroker implements AutoCloseable {
     /** Starts, and waits until the name servers know it. */
     public ApacheBroker start() {
         starts++;
+        String name = "apache-broker-" + starts;
         process =
-                java(
-                        folder,
-                        "apache-broker-" + starts,
-                        "-Xmx320m",
-                        "org.apache.rocketmq.broker.BrokerStartup",
-                        configFile);
+                proxyFile == null
+                        ? java(
+                                folder,
+                                name,
+                                "-Xmx320m",
+                                "org.apache.rocketmq.broker.BrokerStartup",
+                                configFile)
+                        : java(
+                                folder,
+                                name,
+                                "-Xmx640m",
+                                Peer.proxyClassPath(),
+                                "startup successfully",
+                                proxyProgram());
         // It may say that it has started some seconds before it registers.
         try (AdminClient admin = AdminClient.connect(nameServers)) {
             Deadline.await(
@@ -100,6 +131,19 @@ public final class ApacheBroker implements AutoCloseable {
                     () -> "not registered: " + process);
         }
         return this;
+    }
+
+    private List<String> proxyProgram() {
+        return List.of(
+                "org.apache.rocketmq.proxy.ProxyStartup",
+                "-pm",
+                "local",
+                "-n",
+                nameServers,
+                "-bc",
+                configFile.toString(),
+                "-pc",
+                proxyFile.toString());
     }
 
     /** Edits its file for the next start. */

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Apache's own NameServer and broker, release 5.5, as processes with small heaps. */
 public final class ApacheServers implements Servers {
@@ -19,6 +20,16 @@ public final class ApacheServers implements Servers {
 
     /** The same with settings of the broker. */
     public ApacheServers(Path folder, Map<String, String> settings) {
+        this(folder, settings, broker -> {});
+    }
+
+    /** The same with the proxy in the broker's process. */
+    public static ApacheServers withProxy(Path folder, Map<String, String> settings, int grpcPort) {
+        return new ApacheServers(folder, settings, broker -> broker.addProxy(grpcPort));
+    }
+
+    private ApacheServers(
+            Path folder, Map<String, String> settings, Consumer<ApacheBroker> prepare) {
         this.namesrv =
                 ApacheBroker.java(
                         folder,
@@ -28,10 +39,11 @@ public final class ApacheServers implements Servers {
                         ApacheBroker.config(
                                 folder, "namesrv.conf", List.of("listenPort=" + namesrvPort)));
         Map<String, String> all = new TreeMap<>(settings);
-        all.put("brokerName", "apache");
+        all.putIfAbsent("brokerName", "apache");
         all.put("enablePropertyFilter", "true");
         this.broker = new ApacheBroker(folder, nameServers(), all);
         try {
+            prepare.accept(broker);
             broker.start();
         } catch (RuntimeException | AssertionError e) {
             close();
@@ -42,6 +54,10 @@ public final class ApacheServers implements Servers {
     @Override
     public String nameServers() {
         return "127.0.0.1:" + namesrvPort;
+    }
+
+    public String brokerAddress() {
+        return broker.address();
     }
 
     @Override

@@ -37,7 +37,16 @@ public enum Peer {
 
     /** Everything of the peer. */
     public String serverClassPath() {
-        Path file = folder().resolve("classpath.txt");
+        return classPathIn(folder());
+    }
+
+    /** The servers of release 5 with the proxy. */
+    static String proxyClassPath() {
+        return classPathIn(Path.of(Install.property("peer.proxy.dir")));
+    }
+
+    private static String classPathIn(Path folder) {
+        Path file = folder.resolve("classpath.txt");
         try {
             return Files.readString(file).strip();
         } catch (IOException e) {
