@@ -4,6 +4,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The offsets of one group in one queue: committed, last pulled, and the target of a reset that consumers
@@ -37,11 +39,27 @@ final class QueuePosition {
 
     /** A reset that no consumer has followed yet. */
     private static final class Reset {
+        private static final int MAX_TOLD = 256;
+
         final long target;
         volatile SocketAddress informed = NO_CLIENT; // the last client that was given the target
 
+        /** The first clients that were redirected. Several that read in turn would each displace the last one. */
+        private final Set<SocketAddress> told = ConcurrentHashMap.newKeySet();
+
         Reset(long target) {
             this.target = target;
+        }
+
+        void tell(SocketAddress client) {
+            informed = client;
+            if (told.size() < MAX_TOLD) {
+                told.add(client);
+            }
+        }
+
+        boolean isKnownTo(SocketAddress client) {
+            return client == NO_CLIENT || client.equals(informed) || told.contains(client);
         }
     }
 
@@ -212,13 +230,13 @@ final class QueuePosition {
         if (reset == null || follow(reset, offset, client)) {
             return ConsumerOffsets.NO_OFFSET;
         }
-        reset.informed = client;
+        reset.tell(client);
         return reset.target;
     }
 
     /** Completes the reset if a client that knows of it, or the broker itself, is at its target. */
     private boolean follow(Reset reset, long offset, SocketAddress client) {
-        if (offset != reset.target || !(client == NO_CLIENT || client.equals(reset.informed))) {
+        if (offset != reset.target || !reset.isKnownTo(client)) {
             return false;
         }
         PENDING_RESET.compareAndSet(this, reset, (Reset) null);

@@ -333,6 +333,29 @@ class GroupPositionTest {
         await().untilAsserted(() -> assertMovedTo(2, again.pull(END)));
     }
 
+    @Test
+    void membersThatStartAfterAResetAndPullInTurnAreEachToldOnce() {
+        new Client().commit(1);
+        resetTo(2);
+        List<Client> members = List.of(broadcasting("a"), broadcasting("b"));
+
+        members.forEach(member -> assertMovedTo(2, member.pull(END)));
+
+        members.forEach(member -> assertEquals(END - 2, member.pull(2).messages().size()));
+    }
+
+    @Test
+    void aToolThatAsksForTheOffsetDoesNotHoldUpAReset() {
+        Client consumer = new Client().join("a", CONSUME_ACTIVELY, CLUSTERING);
+        consumer.commit(1);
+        resetTo(2);
+        assertMovedTo(2, consumer.pull(END));
+
+        new Client().query("T");
+
+        assertEquals(END - 2, consumer.pull(2).messages().size());
+    }
+
     private Client broadcasting(String id) {
         return new Client().join(id, CONSUME_PASSIVELY, BROADCASTING);
     }
