@@ -187,6 +187,20 @@ class SideDoorsTest {
         succeeds(mallory, Appends.send("%RETRY%CG", "RETRY_TOPIC\1open\2"));
     }
 
+    /** A redrive sends a dead letter to the topic that it names. */
+    @Test
+    void aDeadLetterCannotPassForAMessageOfAnotherTopic() {
+        String letters = "%DLQ%Own";
+        Credentials owner = user("owner", allow("Topic:" + letters, PUB), allow("Topic:open", SUB));
+
+        refused(owner, Appends.send(letters, "RETRY_TOPIC\1wages\2"));
+        refused(owner, Appends.batch(letters, MessageProperties.parse("RETRY_TOPIC\1wages\2")));
+        succeeds(owner, Appends.send(letters, "RETRY_TOPIC\1open\2DLQ_ORIGIN_TOPIC\1wages\2"));
+        succeeds(owner, Appends.send(letters, ""));
+
+        assertEquals("open", DeadLetterFilter.originTopic(first(letters).properties()));
+    }
+
     @Test
     void aWaitingMessageArrivesWhereItWasSentWhateverItsPropertiesSay() {
         String elsewhere = "REAL_TOPIC\1wages\2REAL_QID\0010\2";

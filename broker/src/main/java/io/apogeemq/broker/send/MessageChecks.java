@@ -12,6 +12,7 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicFilterType;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Rights;
+import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -68,15 +69,22 @@ final class MessageChecks {
         }
     }
 
-    /** The consumers of a retry topic take a message for one of the topic that it names. Hot. */
+    /** Consumers take a retry for a message of the topic that it names, and a redrive sends a dead letter there. Hot. */
     static void requireRights(RemotingCommand request, Rights rights) {
         HeaderFields fields = request.fields();
         String topic = fields.requireString(SendMessageRequestHeader.topicField(request.code()));
         rights.requireTopic(topic, Rights.PUB);
-        if (TopicName.isRetry(topic)) {
+        boolean isDeadLetter = TopicName.isDeadLetter(topic);
+        if (isDeadLetter
+                && (request.code() == RequestCode.SEND_BATCH_MESSAGE
+                        || SendMessageRequestHeader.read(request.code(), fields).batch())) {
+            rights.requireSuperUser(); // each of its messages may name an origin
+        } else if (isDeadLetter || TopicName.isRetry(topic)) {
             String origin =
                     originTopic(fields, SendMessageRequestHeader.propertiesField(request.code()));
-            rights.requireTopic(origin.isEmpty() ? topic : origin, Rights.SUB);
+            if (!origin.isEmpty()) {
+                rights.requireTopic(origin, Rights.SUB);
+            }
         }
     }
 

@@ -29,6 +29,7 @@ final class PropertyRewrite {
     private static final byte[] DELAY = ascii(PropertyKeys.DELAY);
     private static final byte[] DELAY_SECONDS = ascii(PropertyKeys.TIMER_DELAY_SEC);
     private static final byte[] DELAY_MILLIS = ascii(PropertyKeys.TIMER_DELAY_MS);
+    private static final byte[] DLQ_ORIGIN = ascii(PropertyKeys.DLQ_ORIGIN_TOPIC);
     private static final byte[] TIMER_OUT = ascii(PropertyKeys.TIMER_OUT_MS);
     private static final byte[] REAL_TOPIC = ascii(PropertyKeys.REAL_TOPIC);
     private static final byte[] REAL_QUEUE_ID = ascii(PropertyKeys.REAL_QUEUE_ID);
@@ -49,6 +50,7 @@ final class PropertyRewrite {
     private boolean waits;
     private long delayLevel;
     private Treatment timer; // KEEP: the message has no delivery time
+    private long deliverAt; // 0: none
     private long timerValue;
     private boolean isTransactional;
     private boolean hasShardingKey;
@@ -86,7 +88,8 @@ final class PropertyRewrite {
                 && PropertyScanner.find(text, offset, textLength, TIMER_OUT)
                         != PropertyScanner.NOT_FOUND) {
             // A received message is sent on. As in RocketMQ, it does not wait a second time.
-            timer = Treatment.KEEP;
+            timer = Treatment.DELIVER_AT; // a new time counts
+            timerValue = deliverAt;
             keep(without(DELAY_SECONDS, DELAY_MILLIS));
         }
         if (length > MessageProperties.MAX_BYTES) {
@@ -100,7 +103,9 @@ final class PropertyRewrite {
      */
     void rewriteDeadLetter(byte[] text, int offset, int textLength) {
         collect(text, offset, textLength, 2 * MessageProperties.MAX_BYTES);
-        keep(PropertyRoom.trimmedFully(without(DELAY))); // the delay is that of a retry
+        // The delay is that of a retry. RETRY_TOPIC alone names the origin, as only that is
+        // checked.
+        keep(PropertyRoom.trimmedFully(without(DELAY, DLQ_ORIGIN)));
     }
 
     private byte[] without(byte[]... unwanted) {
@@ -126,6 +131,7 @@ final class PropertyRewrite {
         isTransactional = false;
         hasShardingKey = false;
         timer = Treatment.KEEP;
+        deliverAt = 0;
         if (textLength > maxTextBytes) {
             throw IllegalMessage.propertiesTooLong(textLength);
         }
@@ -171,6 +177,9 @@ final class PropertyRewrite {
                     delayLevel = Math.max(0, DeliveryTime.number(text, start, nameEnd, entryEnd));
             case DELAY_SECONDS, DELAY_MILLIS, DELIVER_AT -> {
                 long value = DeliveryTime.number(text, start, nameEnd, entryEnd);
+                if (treatment == Treatment.DELIVER_AT) {
+                    deliverAt = value;
+                }
                 if (timer == Treatment.KEEP || treatment.compareTo(timer) < 0) {
                     timer = treatment;
                     timerValue = value;

@@ -143,6 +143,20 @@ class StoredMessagesTest {
     }
 
     @Test
+    void aDelayedMessageThatIsSentOnWaitsForANewDeliveryTime() {
+        try (BrokerFixture broker = new BrokerFixture(directory)) {
+            broker.createTopic("B", 1, 6);
+            String received = "TIMER_DELAY_SEC\1" + "1\2TIMER_OUT_MS\1" + "5\2";
+            long later = System.currentTimeMillis() + 3_600_000;
+
+            Answer answer = broker.send("B", 0, received + "TIMER_DELIVER_MS\1" + later + "\2");
+
+            assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
+            assertEquals(0, broker.send("B", 0).number("queueOffset"));
+        }
+    }
+
+    @Test
     void createsATopicOnceForConcurrentSends() throws Exception {
         try (BrokerFixture broker = new BrokerFixture(directory)) {
             List<CompletableFuture<Answer>> sends = new ArrayList<>();
