@@ -88,6 +88,14 @@ class ForeignStoreTest {
     }
 
     @Test
+    void servesAStoreOfThisBrokerThatHasLostItsCheckpoint() throws IOException {
+        start("plain");
+        Files.delete(folder.resolve("plain/checkpoint")); // as by a rebuild that was interrupted
+
+        start("plain", "enableLmq=true");
+    }
+
+    @Test
     void keepsQueuesWhoseLogIsElsewhere() throws IOException {
         Files.move(folder.resolve("plain/commitlog"), folder.resolve("log"));
 

@@ -86,7 +86,10 @@ public final class ForeignFormats {
                             + layout.consumeQueueDir()
                             + "' away");
         }
-        if (!segments(layout.commitLogDir()).isEmpty()) {
+        // RocketMQ always leaves a checkpoint, and only we write the list of queues.
+        boolean hasLostOurCheckpoint =
+                !files.exists(layout.checkpointFile()) && files.exists(layout.queuesFile());
+        if (!segments(layout.commitLogDir()).isEmpty() && !hasLostOurCheckpoint) {
             settings.forEach(setting -> found.add("what the setting " + setting + " has stored"));
         }
         if (!found.isEmpty()) {
