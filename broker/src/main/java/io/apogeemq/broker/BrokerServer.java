@@ -25,8 +25,6 @@ import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.concurrent.FailingTasks;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.config.ConfigValues;
-import io.apogeemq.common.error.ErrorCategory;
-import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.machine.Machine;
@@ -193,8 +191,9 @@ public final class BrokerServer implements AutoCloseable {
     private void open() throws IOException {
         long begin = machine.clock().nanoTime();
         if (elected.isEmpty() && config.isMaster()) {
-            store.openAsMaster();
-            requireNameServersIfEmpty();
+            store.openAsMaster(
+                    config.values().bool(LookupKeys.BY_ADDRESS_SERVER)
+                            && config.registration().nameServers().isEmpty());
         } else {
             store.openAsSlave();
         }
@@ -206,18 +205,6 @@ public final class BrokerServer implements AutoCloseable {
                             config.identity().brokerId(),
                             byConfiguration);
             buildTerm(wanted, config, Optional.empty());
-        }
-    }
-
-    /** Without name servers, a wiped master can't learn that its slave has the messages. */
-    private void requireNameServersIfEmpty() {
-        if (config.values().bool(LookupKeys.BY_ADDRESS_SERVER)
-                && config.registration().nameServers().isEmpty()
-                && config.replication().isSynchronous()
-                && store.get().offsets().max() == 0) {
-            throw new MqException(
-                    ErrorCategory.BUSY,
-                    "this master has no messages and can't learn whether a slave has: the address server names no name server. Start it again when that one answers");
         }
     }
 

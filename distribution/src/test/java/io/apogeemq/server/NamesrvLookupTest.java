@@ -11,14 +11,19 @@ import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.LookupKeys;
+import io.apogeemq.broker.replication.MemberStore;
+import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,6 +105,44 @@ class NamesrvLookupTest {
                         MqException.class, () -> broker("brokerId=0", "brokerRole=SYNC_MASTER"));
 
         assertTrue(refusal.getMessage().contains("address server"), refusal.getMessage());
+    }
+
+    @Test
+    void stopsASynchronousMasterThatCannotFetchTheEndOfItsLog() throws IOException {
+        list = nameServer();
+        BrokerServer before = broker("brokerId=0", "brokerRole=SYNC_MASTER");
+        try (AdminClient admin = AdminClient.connect(list)) {
+            admin.topics()
+                    .update(
+                            before.address(),
+                            TopicConfig.of("orders", 1, 1, QueuePermission.READ_WRITE));
+        }
+        before.close();
+        list = "";
+        broker("brokerId=0", "brokerRole=SYNC_MASTER").close(); // its log is whole
+        Path config = folder.resolve("brokerId=0/data/store/config");
+        Files.createFile(MemberStore.incompleteMarker(config)); // as after a power cut
+
+        MqException refusal =
+                assertThrows(
+                        MqException.class, () -> broker("brokerId=0", "brokerRole=SYNC_MASTER"));
+
+        assertTrue(refusal.getMessage().contains("address server"), refusal.getMessage());
+        assertTrue(Files.exists(MemberStore.incompleteMarker(config)));
+    }
+
+    @Test
+    void letsAnOperatorMakeAMasterASlave() {
+        list = nameServer();
+        BrokerServer broker = broker("brokerId=0");
+
+        try (AdminClient admin = AdminClient.connect(list)) {
+            admin.cluster()
+                    .updateBrokerConfig(
+                            broker.address(), Map.of("brokerRole", "SLAVE", "brokerId", "1"));
+        }
+
+        awaitThat(() -> broker.settings().text(BrokerConfigKeys.BROKER_ROLE).equals("SLAVE"));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.apogeemq.broker.admin;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.BrokerConfigKeys.BrokerRole;
 import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.config.LookupKeys;
 import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -112,7 +113,8 @@ public final class RoleChange {
                             + " ASYNC_MASTER, for a slave a brokerId above 0");
         }
         if (isSlave(next)) {
-            if (next.addresses(BrokerConfigKeys.NAMESRV_ADDR).isEmpty()) {
+            if (!next.bool(LookupKeys.BY_ADDRESS_SERVER)
+                    && next.addresses(BrokerConfigKeys.NAMESRV_ADDR).isEmpty()) {
                 throw refused("a slave finds its master through a name server; set namesrvAddr");
             }
             return;

@@ -2,6 +2,8 @@ package io.apogeemq.broker.replication;
 
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.state.FetchedLog;
+import io.apogeemq.common.error.ErrorCategory;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.machine.Machine;
@@ -91,8 +93,12 @@ public final class MemberStore implements AutoCloseable {
         }
     }
 
-    /** Opens the store of a configured master, with the messages that only its slaves still have. */
-    public void openAsMaster() throws IOException {
+    /**
+     * Opens the store of a configured master, with the messages that only its slaves still have.
+     *
+     * @param lacksNameServers whether the address server has not named them, so no slave can be found
+     */
+    public void openAsMaster(boolean lacksNameServers) throws IOException {
         boolean isSynchronous = config.replication().isSynchronous();
         if (!isSynchronous && !isReplicated) {
             open(); // nobody else has what lies behind a hole
@@ -100,6 +106,11 @@ public final class MemberStore implements AutoCloseable {
             return;
         }
         openWithoutHole();
+        if (isSynchronous && lacksNameServers && (isIncomplete || store.offsets().max() == 0)) {
+            throw new MqException(
+                    ErrorCategory.BUSY,
+                    "this master may lack messages and can't learn whether a slave has them: the address server names no name server. Start it again when that one answers");
+        }
         requireNotWiped();
         // Also after a clean stop: the store may be an older copy.
         try (Caller client = machine.client()) {
