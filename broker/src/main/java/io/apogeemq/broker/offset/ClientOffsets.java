@@ -172,6 +172,16 @@ public final class ClientOffsets {
         return consumers.find(group).consumeFrom(client) == ConsumeFrom.CONSUME_FROM_TIMESTAMP;
     }
 
+    /** Takes a commit that a slave passes on. The slave tells its own consumers of a reset. */
+    CommitResult advanceForSlave(
+            String group, String topic, int queueId, long offset, Connection slave) {
+        QueuePosition position = offsets.position(group, topic, queueId);
+        if (position != null) {
+            position.inform(slave.remoteAddress());
+        }
+        return advance(group, topic, queueId, offset, slave);
+    }
+
     /** Commits an offset, forwards only. */
     CommitResult advance(String group, String topic, int queueId, long offset, Connection client) {
         if (truncation.isObsolete(group, topic, queueId, offset, client)) {

@@ -46,7 +46,7 @@ public final class ForwardedCommits implements RequestProcessor {
         for (OffsetRow.Cell cell : row.cells()) {
             boolean isTaken =
                     OffsetProcessor.hasQueue(topic, cell.queueId())
-                            && offsets.advance(
+                            && offsets.advanceForSlave(
                                             row.group(),
                                             row.topic(),
                                             cell.queueId(),

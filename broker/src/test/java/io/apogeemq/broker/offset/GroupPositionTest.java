@@ -18,11 +18,13 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
 import io.apogeemq.remoting.protocol.heartbeat.HeartbeatData;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
+import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
 import io.apogeemq.remoting.protocol.offset.GetMinOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
@@ -354,6 +356,27 @@ class GroupPositionTest {
         new Client().query("T");
 
         assertEquals(END - 2, consumer.pull(2).messages().size());
+    }
+
+    @Test
+    void aConsumerThatReachesOnlyASlaveCompletesAReset() {
+        new Client().commit(1);
+        resetTo(2);
+
+        forwardFromSlave(2);
+        forwardFromSlave(5);
+
+        assertEquals(5, committed());
+    }
+
+    private void forwardFromSlave(long offset) {
+        var row = new OffsetRow("T", "CG", List.of(new OffsetRow.Cell(0, offset, false)));
+        var commits =
+                new ConsumerOffsetTable(DataVersion.NONE, OffsetRow.byKey(List.of(row)), Set.of());
+        var request =
+                RemotingCommand.request(
+                        RequestCode.FORWARD_COMMITS, CommandHeader.EMPTY, commits.toJson());
+        assertEquals(0, broker.call(request).code());
     }
 
     private Client broadcasting(String id) {
