@@ -14,6 +14,13 @@ import io.apogeemq.remoting.command.HeaderWriter;
 public record SendHints(int patienceMillis, String firstCopies) implements CommandHeader {
     public static final SendHints NONE = new SendHints(0, "");
 
+    public SendHints {
+        if (patienceMillis <= 0) { // the wire has no first copies without a patience
+            patienceMillis = 0;
+            firstCopies = "";
+        }
+    }
+
     /** Hot: a send without hints costs one lookup. */
     public static SendHints read(HeaderFields in) {
         int patience = in.intOr("patience", 0);
