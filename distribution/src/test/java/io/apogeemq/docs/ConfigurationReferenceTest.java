@@ -35,7 +35,7 @@ class ConfigurationReferenceTest {
                 | the same with `strictConfig=true`; a near miss of a critical key (listed below); a value of the wrong type | the start stops |
                 | a key of Apache RocketMQ without effect here, or with an older name | accepted, and named in the log; `-p` lists those without effect |
                 | such a key with a value that matters for availability, durability or security, such as `asyncLearner=true` | a warning says what happens instead |
-                | `storeType=defaultRocksDB`, `configManagerVersion=v2`, `enableLmq=true` or tiered storage, on a store that Apache's broker wrote last | the start stops, and the store is left untouched |
+                | `storeType=defaultRocksDB`, `configManagerVersion=v2` or tiered storage, on a store that Apache's broker wrote last | the start stops, and the store is left untouched |
                 | `jRaft*` without `controllerDLegerPeers` | the start stops |
                 | a lone backslash in a path | escapes what follows, as in all Java properties; a warning shows the resulting path |
                 | a number, size or duration written as `1024 * 1024` | the product |

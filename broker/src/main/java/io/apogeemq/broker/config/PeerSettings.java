@@ -41,10 +41,6 @@ public final class PeerSettings {
                     new Rule("storeType", ".*RocksDB.*", IN_FILES),
                     new Rule("configManagerVersion", "v2", IN_FILES),
                     new Rule(
-                            "enableLmq",
-                            ON,
-                            "there are no light queues, and a message reaches only its own topic"),
-                    new Rule(
                             "messageStorePlugIn",
                             ".*Tiered.*",
                             "there is no tiered storage, and messages are gone after fileReservedTime"));
@@ -55,6 +51,7 @@ public final class PeerSettings {
                             "messageStorePlugIn",
                             "(?!.*Tiered).+",
                             "no plug-in of the store is loaded"),
+                    new Rule("enableLmq", ON, "a new message reaches only its own topic"),
                     new Rule("timerRocksDBEnable", ON, IN_FILES),
                     new Rule("transRocksDBEnable", ON, IN_FILES),
                     new Rule("popConsumerKVServiceEnable", ON, IN_FILES),

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.server.StandaloneServer;
 import io.apogeemq.store.StoreException;
 import java.io.ByteArrayOutputStream;
@@ -54,7 +56,6 @@ class ForeignStoreTest {
         "timer, timerRocksDBEnable",
         "trans, transRocksDBEnable",
         "pop, popConsumerKVServiceEnable",
-        "lmq, enableLmq",
         "tiered, messageStorePlugIn",
         "compact, cleanup.policy=COMPACTION"
     })
@@ -92,7 +93,7 @@ class ForeignStoreTest {
         start("plain");
         Files.delete(folder.resolve("plain/checkpoint")); // as by a rebuild that was interrupted
 
-        start("plain", "enableLmq=true");
+        start("plain", "storeType=defaultRocksDB");
     }
 
     @Test
@@ -107,6 +108,15 @@ class ForeignStoreTest {
     @Test
     void servesAStoreWithOnlyItsIndexInRocksDb() {
         start("index", "indexRocksDBEnable=true", "timerRocksDBEnable=true");
+    }
+
+    @Test
+    void takesOverTheOffsetsOfAStoreWithLightQueues() throws IOException {
+        start("lmq", "enableLmq=true");
+
+        byte[] saved = Files.readAllBytes(folder.resolve("lmq/config/consumerOffset.json"));
+        JsonObject offsets = WireJson.file(saved).requireObject("offsetTable");
+        assertEquals(7, offsets.requireObject("Tlmq@G").entries().get(0).value().asLong());
     }
 
     @Test

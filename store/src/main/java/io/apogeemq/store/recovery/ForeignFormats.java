@@ -177,10 +177,6 @@ public final class ForeignFormats {
         if (!rocksDbData(queues).isEmpty() && !hasQueueFiles(queues)) { // else written to both
             add("queues in RocksDB", queues, rocksDb);
         }
-        Path offsets = config.resolve("lmqConsumerOffset.json"); // has those of all groups
-        if (text(offsets).contains("@") && !isReplaced(List.of(offsets), "consumerOffset.json")) {
-            add("the offsets of all groups", offsets, "enableLmq");
-        }
     }
 
     private void findTable(String folder, String json, String setting) throws IOException {
