@@ -202,6 +202,15 @@ class SideDoorsTest {
     }
 
     @Test
+    void aRetryWithoutAnOriginCannotPassForThatOfAGroupThatPops() {
+        Credentials owner =
+                user("twin", allow("Group:Payroll_wages", SUB), allow("Group:Twin", SUB));
+
+        refused(owner, Appends.send("%RETRY%Payroll_wages", ""));
+        succeeds(owner, Appends.send("%RETRY%Twin", ""));
+    }
+
+    @Test
     void aWaitingMessageArrivesWhereItWasSentWhateverItsPropertiesSay() {
         String elsewhere = "REAL_TOPIC\1wages\2REAL_QID\0010\2";
         Answer half = succeeds(mallory, Appends.half("open-later", "PG", elsewhere));

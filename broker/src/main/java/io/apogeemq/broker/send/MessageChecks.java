@@ -84,6 +84,8 @@ final class MessageChecks {
                     originTopic(fields, SendMessageRequestHeader.propertiesField(request.code()));
             if (!origin.isEmpty()) {
                 rights.requireTopic(origin, Rights.SUB);
+            } else if (!isDeadLetter && topic.indexOf('_') >= 0) {
+                rights.requireSuperUser(); // it may also be where another group pops its retries
             }
         }
     }

@@ -60,7 +60,7 @@ import java.util.function.LongToIntFunction;
 public final class SendProcessor implements RequestProcessor {
     static final Permission PERMISSION =
             Permission.using(
-                    "Pub on the topic; for a retry topic, Sub on the group and on the topic that the message names as its origin; for a dead-letter topic, also Sub on that origin, and a super user for a batch",
+                    "Pub on the topic; for a retry topic, Sub on the group and on the topic that the message names as its origin (without one, a super user if the group has `_` in its name); for a dead-letter topic, also Sub on that origin, and a super user for a batch",
                     MessageChecks::requireRights);
 
     private static final byte[] NO_PROPERTIES = {};
