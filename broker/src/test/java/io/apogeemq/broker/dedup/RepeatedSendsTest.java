@@ -237,10 +237,11 @@ class RepeatedSendsTest {
     void aRefusedBatchLeavesNothingToRepeat() {
         byte[] whole = Sends.encodedBatch(new byte[1], "UNIQ_KEY=a", "UNIQ_KEY=b");
         byte[] cut = Arrays.copyOf(whole, whole.length - 1);
+        byte[] other = Sends.encodedBatch(new byte[1], "UNIQ_KEY=c", "UNIQ_KEY=d");
         assertEquals(ResponseCode.MESSAGE_ILLEGAL, broker.call(batch(BY_ID, 0, cut)).code());
         assertEquals(
                 ResponseCode.MESSAGE_ILLEGAL,
-                broker.call(batch(BY_ID, 0, "UNIQ_KEY=c", "UNIQ_KEY=d DELAY=1")).code());
+                broker.call(batch(BY_ID, 0, Arrays.copyOf(other, other.length - 1))).code());
 
         assertEquals("0:0,0:1", positions(broker.call(batch(BY_ID, 0, whole))));
         assertEquals("2", send(BY_ID, 0, "UNIQ_KEY=c").get("queueOffset"));
