@@ -32,7 +32,10 @@ final class GatewayCluster implements AutoCloseable {
 
     GatewayCluster(Path directory, Credentials administrator) {
         this.servers = new BrokerGroup(directory);
-        this.admin = AdminClient.connect(servers.nameServers(), administrator);
+        this.admin =
+                AdminClient.connect(
+                        servers.nameServers(),
+                        it -> it.credentials(administrator).requestTimeout(Deadline.LONG));
     }
 
     /** Starts the only broker of this name. */

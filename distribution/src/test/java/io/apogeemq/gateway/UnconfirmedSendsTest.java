@@ -139,8 +139,8 @@ class UnconfirmedSendsTest {
         SendMessageRequest request = Stubs.request(message(topic, "slow"));
         try {
             var hurried = client.call().withDeadlineAfter(Duration.ofSeconds(3));
-            Code code = hurried.sendMessage(request).getStatus().getCode();
-            assertTrue(whileStalled.contains(code), code::name);
+            var status = hurried.sendMessage(request).getStatus();
+            assertTrue(whileStalled.contains(status.getCode()), status::toString);
         } finally {
             stall.complete(null);
         }
