@@ -153,7 +153,7 @@ public final class SourceRecord {
         return bodyBytes;
     }
 
-    int bodyCrc() {
+    public int bodyCrc() {
         return log.getInt(start + RecordLayout.BODY_CRC);
     }
 

@@ -65,7 +65,11 @@ final class HalfReader {
 
     /** Whether the half message is stored again, by its producer or because it was moved. */
     boolean isStoredAgain(HalfRecord half) {
-        return anyLater(half.record(), TopicName.TRANSACTION_HALF, any -> true);
+        HalfRecord.Identity identity = half.identity();
+        return anyLater(
+                half.record(),
+                TopicName.TRANSACTION_HALF,
+                later -> new HalfRecord(later).identity().equals(identity));
     }
 
     /**

@@ -28,6 +28,17 @@ record HalfRecord(SourceRecord record) {
         return record.property(PropertyKeys.UNIQUE_KEY);
     }
 
+    /**
+     * What a half message shares with its repeats and moved copies. The unique key alone is not
+     * enough: producers choose it, and it stays the same when a message is forwarded or changed.
+     */
+    record Identity(String topic, String producerGroup, String uniqueKey, int bodyCrc) {}
+
+    Identity identity() {
+        return new Identity(
+                record.addressedTopic(), producerGroup(), uniqueKey(), record.bodyCrc());
+    }
+
     /** How often RocketMQ has asked the producer, or this broker before the message was moved. */
     int checks() {
         return (int) numberOr(PropertyKeys.TRANSACTION_CHECK_TIMES, 0);

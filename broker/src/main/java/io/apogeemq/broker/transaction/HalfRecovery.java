@@ -125,7 +125,7 @@ final class HalfRecovery {
                 Math.max(recordedBelow, store.physicalOffset(TopicName.TRANSACTION_HALF, 0, first));
         CopiedSources copied = new CopiedSources(store, copiesFrom);
         halves.setCopiesFrom(copiesFrom);
-        Set<String> storedAgain = new HashSet<>();
+        Set<HalfRecord.Identity> storedAgain = new HashSet<>();
         for (long at = halves.end() - 1; at >= first; at--) {
             if (halves.isOpen(at)) {
                 reader.read(at, half -> lookAt(half, copied, storedAgain));
@@ -133,13 +133,14 @@ final class HalfRecovery {
         }
     }
 
-    private void lookAt(HalfRecord half, CopiedSources copied, Set<String> storedAgain) {
+    private void lookAt(
+            HalfRecord half, CopiedSources copied, Set<HalfRecord.Identity> storedAgain) {
         long queueOffset = half.record().queueOffset();
         boolean isEnded =
                 copied.contains(half.record().physicalOffset())
-                        || storedAgain.contains(half.uniqueKey());
+                        || storedAgain.contains(half.identity());
         if (half.isMoved()) {
-            storedAgain.add(half.uniqueKey());
+            storedAgain.add(half.identity());
         }
         if (isEnded) {
             halves.claim(queueOffset);
