@@ -164,6 +164,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                     new PullFeature(
                             host,
                             () -> config.pull(),
+                            state,
                             topics,
                             groups,
                             offsets,
@@ -200,7 +201,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             stats,
                             delays,
                             before.map(it -> it.growth));
-            new QueryFeature(host);
+            new QueryFeature(host, state);
             follower =
                     new FollowerFeature(
                             host,

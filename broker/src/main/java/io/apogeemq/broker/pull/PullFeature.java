@@ -9,6 +9,7 @@ import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.flow.FlowFeature;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
+import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.remoting.access.Permission;
@@ -25,6 +26,7 @@ public final class PullFeature {
     public PullFeature(
             FeatureHost host,
             Supplier<PullConfig> config,
+            StateFeature state,
             TopicFeature topics,
             GroupFeature groups,
             OffsetFeature offsets,
@@ -46,7 +48,8 @@ public final class PullFeature {
                         offsets.truncation(),
                         groups.filters(),
                         flow.reads(),
-                        stats.counters());
+                        stats.counters(),
+                        state.journal());
         var pulls =
                 new PullProcessor(
                         config.get(),

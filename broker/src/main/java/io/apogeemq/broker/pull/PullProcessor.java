@@ -10,6 +10,7 @@ import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.offset.ClientOffsets;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.LogTruncation;
+import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -68,6 +69,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     private final ReadQuotas quotas;
     private final LongAdder throttled = new LongAdder();
     private final BooleanSupplier slavesRead;
+    private final StateJournal journal;
     private final boolean isSlave;
 
     public record Tables(
@@ -79,7 +81,8 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
             LogTruncation truncation,
             FilterTable filters,
             ReadQuotas quotas,
-            BrokerStats stats) {}
+            BrokerStats stats,
+            StateJournal journal) {}
 
     /**
      * @param coldRead a few threads that may block on the disk
@@ -105,6 +108,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         this.groups = tables.groups();
         this.quotas = tables.quotas();
         this.slavesRead = slavesRead;
+        this.journal = tables.journal();
         this.isSlave = identity.brokerId() != PullReply.MASTER;
         this.checks =
                 new PullChecks(
@@ -213,7 +217,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     }
 
     private void read(Pull pull, boolean mayWait) {
-        if (store.mayBeCold(pull.read())) {
+        if (store.mayBeCold(VisibleRetries.narrow(pull))) {
             // Cold reads are not at the end of the queue, so there is nothing to wait for.
             onColdReadThread(pull, () -> readAndAnswer(pull, false, true), () -> {});
         } else {
@@ -261,7 +265,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
 
     private ReadResult readStore(Pull pull) {
         ReadRequest read = pull.read();
-        ReadResult result = store.read(read);
+        ReadResult result = store.read(VisibleRetries.narrow(pull));
         if (result instanceof ReadResult.NoMatchUntil none) {
             offsets.recordPassed(
                     pull.header().consumerGroup(),
@@ -280,7 +284,9 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
             }
             putOff(pull);
         } else if (result instanceof ReadResult.Found found) {
-            if (!withholds(pull, found)) {
+            if (!journal.isLeading() && !pull.reply().rights().user().isEmpty()) {
+                deliverIfStillAllowed(pull, found, mayBlock);
+            } else if (!withholds(pull, found)) {
                 answer(pull, found, mayBlock);
             }
         } else if (!isAtEnd(pull, result)) {
@@ -290,6 +296,33 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         } else {
             stats.missed();
             pull.reply().send(PullReply.nothing(pull, result));
+        }
+    }
+
+    /** On a slave. Replaying the journal may block, so an io thread hands the pull over for that. */
+    private void deliverIfStillAllowed(Pull pull, ReadResult.Found found, boolean mayBlock) {
+        if (!mayBlock && journal.isBehind()) {
+            found.close();
+            onColdReadThread(pull, () -> readAndAnswer(pull, false, true), () -> {});
+            return;
+        }
+        try {
+            if (mayBlock) {
+                journal.catchUpFor(pull.reply().rights());
+            }
+            pull.reply()
+                    .rights()
+                    .requireConsuming(pull.header().consumerGroup(), pull.header().topic());
+        } catch (RequestRefused e) {
+            found.close();
+            pull.reply().fail(e.responseCode(), e.getMessage());
+            return;
+        } catch (RuntimeException e) {
+            found.close();
+            throw e;
+        }
+        if (!withholds(pull, found)) {
+            answer(pull, found, mayBlock);
         }
     }
 

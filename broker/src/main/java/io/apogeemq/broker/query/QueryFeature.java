@@ -6,12 +6,13 @@ import static io.apogeemq.remoting.code.RequestCode.QUERY_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.VIEW_MESSAGE_BY_ID;
 
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.state.StateFeature;
 
 /** Finds messages by id or by key. */
 public final class QueryFeature {
-    public QueryFeature(FeatureHost host) {
-        var byId = new ViewMessageProcessor(host.store());
-        var byKey = new QueryMessageProcessor(host.store());
+    public QueryFeature(FeatureHost host, StateFeature state) {
+        var byId = new ViewMessageProcessor(host.store(), state.journal());
+        var byKey = new QueryMessageProcessor(host.store(), state.journal());
         host.serve(
                 VIEW_MESSAGE_BY_ID,
                 host.ifConfirmed(byId::view),

@@ -2,7 +2,12 @@ package io.apogeemq.broker.query;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.broker.copy.PopRetries;
+import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.common.access.Action;
 import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.query.QueryMessageRequestHeader;
@@ -13,6 +18,7 @@ import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.query.KeyQuery;
 import io.apogeemq.store.query.QueryResult;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -41,8 +47,10 @@ public final class QueryMessageProcessor {
     private static final String TAG = "T";
 
     private final MessageReads store;
+    private final StateJournal journal;
 
-    public QueryMessageProcessor(MessageReads store) {
+    public QueryMessageProcessor(MessageReads store, StateJournal journal) {
+        this.journal = requireNonNull(journal, "journal");
         this.store = requireNonNull(store, "store");
     }
 
@@ -83,15 +91,26 @@ public final class QueryMessageProcessor {
             return;
         }
         try (QueryResult result = found.get()) {
-            reply.send(answer(header, result));
+            journal.catchUpFor(reply.rights());
+            reply.rights().requireReading(header.topic());
+            reply.send(answer(header, result, reply.rights()));
         }
     }
 
-    private static RemotingCommand answer(QueryMessageRequestHeader asked, QueryResult result) {
+    private static boolean isVisible(MappedSlice record, Rights rights) {
+        return PopRetries.poppedTopic(SourceRecord.of(record))
+                .map(popped -> rights.mayUse(popped, List.of(Action.SUB, Action.GET)))
+                .orElse(true);
+    }
+
+    private static RemotingCommand answer(
+            QueryMessageRequestHeader asked, QueryResult result, Rights rights) {
+        List<MappedSlice> records =
+                result.records().stream().filter(it -> isVisible(it, rights)).toList();
         QueryMessageResponseHeader header =
                 new QueryMessageResponseHeader(
                         result.indexTimestamp(), result.indexPhysicalOffset());
-        if (result.records().isEmpty()) {
+        if (records.isEmpty()) {
             return RemotingCommand.response(
                     ResponseCode.QUERY_NOT_FOUND,
                     "no message of topic '"
@@ -101,9 +120,9 @@ public final class QueryMessageProcessor {
                             + "'",
                     header);
         }
-        byte[] body = new byte[result.bytes()];
+        byte[] body = new byte[records.stream().mapToInt(MappedSlice::length).sum()];
         int at = 0;
-        for (MappedSlice record : result.records()) {
+        for (MappedSlice record : records) {
             ByteBuffer bytes = record.buffer();
             bytes.get(0, body, at, record.length());
             at += record.length();

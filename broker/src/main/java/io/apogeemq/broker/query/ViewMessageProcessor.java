@@ -2,7 +2,9 @@ package io.apogeemq.broker.query;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.broker.copy.PopRetries;
 import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Permission;
@@ -26,8 +28,10 @@ public final class ViewMessageProcessor {
     public static final Permission PERMISSION = Permission.ofMessage("Sub or Get");
 
     private final MessageReads store;
+    private final StateJournal journal;
 
-    public ViewMessageProcessor(MessageReads store) {
+    public ViewMessageProcessor(MessageReads store, StateJournal journal) {
+        this.journal = requireNonNull(journal, "journal");
         this.store = requireNonNull(store, "store");
     }
 
@@ -37,12 +41,18 @@ public final class ViewMessageProcessor {
      */
     public static Optional<byte[]> forClients(
             MessageReads store, long physicalOffset, Rights rights) {
+        return find(store, physicalOffset, rights, () -> {});
+    }
+
+    private static Optional<byte[]> find(
+            MessageReads store, long physicalOffset, Rights rights, Runnable beforeCheck) {
         Optional<MappedSlice> found =
                 rights.isSuperUser() ? store.record(physicalOffset) : store.message(physicalOffset);
         if (found.isEmpty()) {
             return Optional.empty();
         }
         try (MappedSlice slice = found.get()) {
+            beforeCheck.run();
             return Optional.of(copy(slice, rights));
         }
     }
@@ -51,6 +61,7 @@ public final class ViewMessageProcessor {
     private static byte[] copy(MappedSlice slice, Rights rights) {
         SourceRecord record = SourceRecord.of(slice);
         rights.requireReadingStored(record.addressedTopic());
+        PopRetries.poppedTopic(record).ifPresent(rights::requireReadingStored);
         byte[] bytes = new byte[slice.length()];
         slice.buffer().get(0, bytes);
         if (record.topic().equals(TopicName.BROKER_STATE)) {
@@ -66,7 +77,9 @@ public final class ViewMessageProcessor {
     /** Handles the request. */
     public void view(RemotingCommand request, Reply reply) {
         long physicalOffset = ViewMessageRequestHeader.read(request.fields()).offset();
-        Optional<byte[]> found = forClients(store, physicalOffset, reply.rights());
+        Rights rights = reply.rights();
+        Optional<byte[]> found =
+                find(store, physicalOffset, rights, () -> journal.catchUpFor(rights));
         if (found.isEmpty()) {
             reply.fail(
                     ResponseCode.SYSTEM_ERROR,

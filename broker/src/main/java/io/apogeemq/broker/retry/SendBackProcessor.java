@@ -5,6 +5,7 @@ import static io.apogeemq.common.access.Action.SUB;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.copy.Copy;
 import io.apogeemq.broker.copy.MessageCopier;
+import io.apogeemq.broker.copy.PopRetries;
 import io.apogeemq.broker.copy.SourceRecord;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.ConsumerGroups;
@@ -139,6 +140,8 @@ public final class SendBackProcessor implements RequestProcessor {
         try (MappedSlice slice = found.get()) {
             SourceRecord message = SourceRecord.of(slice);
             reply.rights().requireStored(consumedTopic(asked.group(), message), Rights.SUB);
+            PopRetries.poppedTopic(message)
+                    .ifPresent(topic -> reply.rights().requireStored(topic, Rights.SUB));
             requireRightMessage(message, asked);
             boolean isDead =
                     rules.isDead(
@@ -176,7 +179,13 @@ public final class SendBackProcessor implements RequestProcessor {
         boolean hasOffset =
                 offsets.committed(group, message.topic(), message.queueId())
                         != ConsumerOffsets.NO_OFFSET;
-        return hasOffset ? TopicMark.poppedTopic(group, message.topic()) : message.topic();
+        String popped = TopicMark.poppedTopic(group, message.topic());
+        byte[] properties = message.encodedProperties();
+        boolean isForeign =
+                message.topic().equals(GroupName.popRetryTopic(group, popped))
+                        && PopRetries.isForeign(
+                                message.topic(), popped, properties, properties.length);
+        return hasOffset && !isForeign ? popped : message.topic();
     }
 
     /** RocketMQ's retries of popped messages don't name their origin. */

@@ -3,6 +3,7 @@ package io.apogeemq.broker.state;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
@@ -63,6 +64,7 @@ public final class StateJournal {
 
     // written under lock
     private volatile Role role = Role.DETACHED;
+    private volatile long replayedBelow; // queue offset
     private long oldestLoadedStamp = Long.MAX_VALUE;
     private HostAddress host;
     private IntSupplier maxMessageBytes;
@@ -231,11 +233,34 @@ public final class StateJournal {
     /** Applies the changes that the master has confirmed. */
     public void replay() {
         locked(
-                () ->
-                        files.stream()
-                                .filter(TableFile::replay)
-                                .toList()
-                                .forEach(file -> file.table().tick()));
+                () -> {
+                    long end = store.maxOffset(TopicName.BROKER_STATE, 0);
+                    files.stream()
+                            .filter(TableFile::replay)
+                            .toList()
+                            .forEach(file -> file.table().tick());
+                    replayedBelow = end;
+                });
+    }
+
+    /** Whether readers may get messages that are newer than the tables. Takes no lock, so io threads may ask. */
+    public boolean isBehind() {
+        return !hasLed() && replayedBelow < store.maxOffset(TopicName.BROKER_STATE, 0);
+    }
+
+    /**
+     * Call between reading messages and checking a user's rights on them. A slave may have messages that were sent
+     * after the user was revoked, before it has replayed that change.
+     */
+    public void catchUpFor(Rights reader) {
+        if (!reader.user().isEmpty() && isBehind()) {
+            locked(
+                    () -> {
+                        if (!hasLed()) {
+                            replay();
+                        }
+                    });
+        }
     }
 
     // ---- any role
