@@ -34,10 +34,11 @@ public final class ProducerGroups {
     private final ConcurrentMap<Connection, Set<String>> groupsByConnection =
             new ConcurrentHashMap<>();
 
-    /** Client id by connection, and the newest heartbeat by client id. */
+    /** Client id by connection, and the newest heartbeat by client id and user. */
     private final ConcurrentMap<Connection, String> clientIds = new ConcurrentHashMap<>();
 
-    private final ConcurrentMap<String, ClientIdentity> connections = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, Map<String, ClientIdentity>> connections =
+            new ConcurrentHashMap<>();
 
     /**
      * Without groups.
@@ -61,11 +62,20 @@ public final class ProducerGroups {
         return all;
     }
 
-    /** The connection of a client with producers; the newest one if several use the same id. */
-    public Optional<Connection> connectionOf(String clientId) {
-        return Optional.ofNullable(connections.get(clientId))
-                .filter(client -> !client.rights().isRevoked())
-                .map(ClientIdentity::connection);
+    /** By user, the connection of a client with producers; the newest one if a user has several with this id. */
+    public Map<String, Connection> connectionsOf(String clientId) {
+        Map<String, Connection> byUser = new HashMap<>();
+        for (ClientIdentity client : connections.getOrDefault(clientId, Map.of()).values()) {
+            if (!client.rights().isRevoked()) {
+                byUser.put(client.rights().user(), client.connection());
+            }
+        }
+        return byUser;
+    }
+
+    /** The client id of a connection; empty before the first heartbeat of a producer. */
+    public Optional<String> clientIdOf(Connection connection) {
+        return Optional.ofNullable(clientIds.get(connection));
     }
 
     /** Handles a heartbeat of one producer. */
@@ -106,20 +116,31 @@ public final class ProducerGroups {
         if (isNew && before != null) {
             forget(before, client.connection());
         }
-        connections.merge(
-                id, client, (known, same) -> replaces(client, known, isNew) ? client : known);
-    }
-
-    /** Replies go to the client with an id, so another user must not take it over. */
-    private static boolean replaces(ClientIdentity client, ClientIdentity known, boolean isNew) {
-        String owner = known.rights().user();
-        boolean isOtherUser = !owner.isEmpty() && !owner.equals(client.rights().user());
-        return known.connection().equals(client.connection()) || (isNew && !isOtherUser);
+        connections.compute(
+                id,
+                (any, known) -> {
+                    Map<String, ClientIdentity> byUser = without(known, client.connection());
+                    byUser.merge(
+                            client.rights().user(), client, (old, same) -> isNew ? client : old);
+                    return Map.copyOf(byUser);
+                });
     }
 
     private void forget(String clientId, Connection connection) {
         connections.computeIfPresent(
-                clientId, (id, known) -> known.connection().equals(connection) ? null : known);
+                clientId,
+                (any, known) -> {
+                    Map<String, ClientIdentity> byUser = without(known, connection);
+                    return byUser.isEmpty() ? null : Map.copyOf(byUser);
+                });
+    }
+
+    private static Map<String, ClientIdentity> without(
+            Map<String, ClientIdentity> byUserOrNull, Connection connection) {
+        Map<String, ClientIdentity> rest =
+                new HashMap<>(byUserOrNull == null ? Map.of() : byUserOrNull);
+        rest.values().removeIf(client -> client.connection().equals(connection));
+        return rest;
     }
 
     /** Removes a producer from one group; it stays connected. */

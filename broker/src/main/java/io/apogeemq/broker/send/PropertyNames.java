@@ -33,6 +33,8 @@ final class PropertyNames {
         DELIVER_AT,
         /** The key of an ordered message. */
         SHARDING_KEY,
+        /** The client that waits for a reply. */
+        REQUESTER,
         /** Half message of a transaction. */
         TRANSACTION
     }
@@ -93,6 +95,7 @@ final class PropertyNames {
 
     PropertyNames() {
         NAMES.forEach((treatment, list) -> list.forEach(name -> add(name, treatment)));
+        add(PropertyKeys.REPLY_TO_CLIENT, Treatment.REQUESTER);
         mayBeForbidden[TRANSIENT_PREFIX[0]] = true;
     }
 
@@ -103,7 +106,9 @@ final class PropertyNames {
             slot = (slot + 1) & (SLOTS - 1);
         }
         names[slot] = bytes;
-        if (treatment != Treatment.UNIQUE_KEY && treatment != Treatment.WAIT) {
+        if (treatment != Treatment.UNIQUE_KEY
+                && treatment != Treatment.WAIT
+                && treatment != Treatment.REQUESTER) {
             mayBeForbidden[bytes[0]] = true;
         }
         treatments[slot] = treatment;

@@ -34,6 +34,8 @@ final class PropertyRewrite {
     private static final byte[] REAL_TOPIC = ascii(PropertyKeys.REAL_TOPIC);
     private static final byte[] REAL_QUEUE_ID = ascii(PropertyKeys.REAL_QUEUE_ID);
     private static final byte[] RETRY_TOPIC = ascii(PropertyKeys.RETRY_TOPIC);
+    private static final byte[] REQUESTER = ascii(PropertyKeys.REPLY_TO_CLIENT);
+    private static final byte[] CORRELATION_ID = ascii(PropertyKeys.CORRELATION_ID);
     private static final byte[] PRODUCER_GROUP = ascii(PropertyKeys.PRODUCER_GROUP);
     private static final byte[] TRANSACTION_ID = ascii(PropertyKeys.TRANSACTION_ID);
 
@@ -54,6 +56,7 @@ final class PropertyRewrite {
     private long timerValue;
     private boolean isTransactional;
     private boolean hasShardingKey;
+    private boolean namesRequester;
 
     /**
      * @param suffix encoded properties added to every message
@@ -130,6 +133,7 @@ final class PropertyRewrite {
         delayLevel = 0;
         isTransactional = false;
         hasShardingKey = false;
+        namesRequester = false;
         timer = Treatment.KEEP;
         deliverAt = 0;
         if (textLength > maxTextBytes) {
@@ -172,6 +176,7 @@ final class PropertyRewrite {
                 uniqueKeyLength = valueLength;
             }
             case SHARDING_KEY -> hasShardingKey = true;
+            case REQUESTER -> namesRequester = true;
             case WAIT -> waits = !isFalse(text, valueStart, valueLength);
             case DELAY_LEVEL ->
                     delayLevel = Math.max(0, DeliveryTime.number(text, start, nameEnd, entryEnd));
@@ -209,6 +214,18 @@ final class PropertyRewrite {
         System.arraycopy(value, 0, out, length, value.length);
         length += value.length;
         out[length++] = VALUE_END;
+    }
+
+    boolean namesRequester() {
+        return namesRequester;
+    }
+
+    String requester() {
+        return PropertyScanner.text(out, 0, length, REQUESTER);
+    }
+
+    String correlationId() {
+        return PropertyScanner.text(out, 0, length, CORRELATION_ID);
     }
 
     /**

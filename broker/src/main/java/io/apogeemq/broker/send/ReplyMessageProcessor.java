@@ -3,10 +3,12 @@ package io.apogeemq.broker.send;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.config.BrokerIdentity;
-import io.apogeemq.broker.group.ProducerGroups;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -18,6 +20,7 @@ import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.remoting.transport.Connection;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -43,22 +46,22 @@ public final class ReplyMessageProcessor implements RequestProcessor {
 
     private final SendConfig config;
     private final BrokerIdentity identity;
-    private final ProducerGroups producers;
+    private final Requesters requesters;
     private final SendProcessor sends;
     private final boolean storesCopies;
 
     /**
      * @param sends stores the copies
      */
-    public ReplyMessageProcessor(
+    ReplyMessageProcessor(
             SendConfig config,
             BrokerIdentity identity,
-            ProducerGroups producers,
+            Requesters requesters,
             SendProcessor sends,
             boolean storesCopies) {
         this.config = requireNonNull(config, "config");
         this.identity = requireNonNull(identity, "identity");
-        this.producers = requireNonNull(producers, "producers");
+        this.requesters = requireNonNull(requesters, "requesters");
         this.sends = requireNonNull(sends, "sends");
         this.storesCopies = storesCopies;
     }
@@ -102,12 +105,35 @@ public final class ReplyMessageProcessor implements RequestProcessor {
         }
         CompletableFuture<RemotingCommand> success =
                 stored.thenApply(copy -> success(header, copy));
-        connection(requester)
+        connection(requester, properties.getOr(PropertyKeys.CORRELATION_ID, ""), reply.rights())
                 .call(
                         push(request, header, properties, reply.connection()),
                         AckPolicy.CLIENT_PATIENCE)
                 .whenComplete(
                         (answer, failure) -> settle(requester, answer, failure, success, reply));
+    }
+
+    /** The topic of a reply only takes its copy. So Pub on any other topic must not be enough to reach a client. */
+    static Permission permission(String cluster) {
+        String replyTopic = TopicName.replyTopic(cluster);
+        return SendProcessor.PERMISSION
+                .and(
+                        Permission.using(
+                                "",
+                                (request, rights) -> {
+                                    String named =
+                                            request.fields()
+                                                    .requireString(
+                                                            SendMessageRequestHeader.topicField(
+                                                                    request.code()));
+                                    boolean isInNamespace =
+                                            named.endsWith('%' + replyTopic)
+                                                    && !named.startsWith("%");
+                                    if (!isInNamespace && !named.equals(replyTopic)) {
+                                        rights.requireTopic(replyTopic, Rights.PUB);
+                                    }
+                                }))
+                .describedAs("the rights of a send, and Pub on the reply topic of the cluster");
     }
 
     /** Receives the answer to the storing of the copy. */
@@ -131,6 +157,11 @@ public final class ReplyMessageProcessor implements RequestProcessor {
         @Override
         public Connection connection() {
             return replier.connection();
+        }
+
+        @Override
+        public Rights rights() {
+            return replier.rights();
         }
     }
 
@@ -171,20 +202,27 @@ public final class ReplyMessageProcessor implements RequestProcessor {
                 || responseCode == ResponseCode.TOPIC_NOT_EXIST;
     }
 
-    private Connection connection(String requester) {
-        Connection connection =
-                producers
-                        .connectionOf(requester)
-                        .orElseThrow(
-                                () ->
-                                        new RequestRefused(
-                                                ResponseCode.SYSTEM_ERROR,
-                                                "requester '"
-                                                        + requester
-                                                        + "' is not connected to broker '"
-                                                        + identity.brokerName()
-                                                        + "': it has stopped, or sent no heartbeat"
-                                                        + " here yet"));
+    private Connection connection(String requester, String correlationId, Rights replier) {
+        List<Connection> found = requesters.of(requester, correlationId, replier);
+        if (found.isEmpty()) {
+            throw new RequestRefused(
+                    ResponseCode.SYSTEM_ERROR,
+                    "requester '"
+                            + requester
+                            + "' is not connected to broker '"
+                            + identity.brokerName()
+                            + "': it has stopped, or sent no heartbeat here yet");
+        }
+        if (found.size() > 1) {
+            throw new RequestRefused(
+                    ResponseCode.SYSTEM_ERROR,
+                    "several users have the client id '"
+                            + requester
+                            + "', and broker '"
+                            + identity.brokerName()
+                            + "' does not know which of them has asked: reply to the broker that had the request");
+        }
+        Connection connection = found.get(0);
         if (!connection.isWritable()) {
             throw new RequestRefused(
                     ResponseCode.SYSTEM_BUSY,

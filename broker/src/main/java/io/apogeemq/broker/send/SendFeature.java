@@ -28,7 +28,7 @@ public final class SendFeature {
 
     private final FeatureHost host;
     private final Supplier<SendConfig> config;
-    private final GroupFeature groups;
+    private final Requesters requesters;
     private final RetryRules retries;
 
     /** What a master's sends need of features that build on this package. */
@@ -45,7 +45,7 @@ public final class SendFeature {
             Optional<Needs> needs) {
         this.host = host;
         this.config = config;
-        this.groups = groups;
+        this.requesters = new Requesters(groups.producers());
         this.retries = new RetryRules(config.get().delayLevels(), groups.configs(), groups.locks());
 
         var sends = needs.map(it -> newSends(topics, stats, it));
@@ -54,8 +54,9 @@ public final class SendFeature {
         host.serve(SEND_MESSAGE, admitted, SendProcessor.PERMISSION, IO, MASTER);
         host.serve(SEND_MESSAGE_V2, admitted, SendProcessor.PERMISSION, IO, MASTER);
         host.serve(SEND_BATCH_MESSAGE, admitted, SendProcessor.PERMISSION, IO, MASTER);
-        host.serve(SEND_REPLY_MESSAGE, replies, SendProcessor.PERMISSION, IO, MASTER);
-        host.serve(SEND_REPLY_MESSAGE_V2, replies, SendProcessor.PERMISSION, IO, MASTER);
+        var replying = ReplyMessageProcessor.permission(host.identity().clusterName());
+        host.serve(SEND_REPLY_MESSAGE, replies, replying, IO, MASTER);
+        host.serve(SEND_REPLY_MESSAGE_V2, replies, replying, IO, MASTER);
     }
 
     public RetryRules retries() {
@@ -77,6 +78,7 @@ public final class SendFeature {
                         needs.acks,
                         newDeduplicator(topics, stats, needs),
                         new NamedCopies(host.store(), needs.transactions::isFresh),
+                        requesters,
                         host.admin(),
                         host.clock());
         host.live().onChange(() -> sends.change(config.get()));
@@ -103,6 +105,6 @@ public final class SendFeature {
     private ReplyMessageProcessor newReplies(SendProcessor sends) {
         boolean isStored = host.live().values().bool(BrokerConfigKeys.STORE_REPLY_MESSAGE_ENABLE);
         return new ReplyMessageProcessor(
-                config.get(), host.identity(), groups.producers(), sends, isStored);
+                config.get(), host.identity(), requesters, sends, isStored);
     }
 }

@@ -83,6 +83,7 @@ public final class SendProcessor implements RequestProcessor {
     private final LongToIntFunction timersInSecond;
     private final Deduplicator deduplicator;
     private final NamedCopies namedCopies;
+    private final Requesters requesters;
     private final Executor admin;
     private final MessageChecks checks;
     private final BrokerStats stats;
@@ -97,7 +98,7 @@ public final class SendProcessor implements RequestProcessor {
      * @param timersInSecond number of messages that are already due in a second
      * @param admin creates topics
      */
-    public SendProcessor(
+    SendProcessor(
             SendConfig config,
             BrokerIdentity identity,
             MessageAppends store,
@@ -110,6 +111,7 @@ public final class SendProcessor implements RequestProcessor {
             AckPolicy ackPolicy,
             Deduplicator deduplicator,
             NamedCopies namedCopies,
+            Requesters requesters,
             Executor admin,
             Clock clock) {
         InetAddress ip = identity.inetAddress();
@@ -123,6 +125,7 @@ public final class SendProcessor implements RequestProcessor {
         this.timersInSecond = timersInSecond;
         this.deduplicator = deduplicator;
         this.namedCopies = namedCopies;
+        this.requesters = requesters;
         this.admin = admin;
         this.clock = clock;
         this.checks = new MessageChecks(identity, live);
@@ -226,6 +229,10 @@ public final class SendProcessor implements RequestProcessor {
             Reply reply,
             On thread) {
         ByteBuffer body = body(request);
+        if (properties.namesRequester() && isRequest(request.code(), topic.topicName())) {
+            requesters.asked(
+                    properties.requester(), properties.correlationId(), topic.topicName(), reply);
+        }
         int level =
                 properties.delayLevel() > 0 && !TopicName.isDeadLetter(header.topic())
                         ? properties.limitDelayLevel(config.delayLevels())
@@ -307,6 +314,14 @@ public final class SendProcessor implements RequestProcessor {
                         uniqueKey,
                         replies.recallHandle(header.topic(), dueMillis, uniqueKey),
                         deduplicates ? DedupFields.ALL_NEW : DedupFields.OFF));
+    }
+
+    /** Replies, retries and dead letters name the requester, too, but come from somebody else. */
+    private static boolean isRequest(int code, String topic) {
+        return code != RequestCode.SEND_REPLY_MESSAGE
+                && code != RequestCode.SEND_REPLY_MESSAGE_V2
+                && !TopicName.isRetry(topic)
+                && !TopicName.isDeadLetter(topic);
     }
 
     private void count(String topic, boolean isDelayed, PropertyRewrite properties, int bytes) {

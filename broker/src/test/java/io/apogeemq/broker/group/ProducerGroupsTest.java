@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.common.concurrent.Clock;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ProducerGroupsTest {
@@ -19,8 +19,8 @@ class ProducerGroupsTest {
         producers.join("PG", second.client("c"));
         producers.join("PG", first.client("c"));
 
-        assertEquals(Optional.of(second), producers.connectionOf("c"));
-        assertEquals(Optional.empty(), producers.connectionOf("d"));
+        assertEquals(Map.of("", second), producers.connectionsOf("c"));
+        assertEquals(Map.of(), producers.connectionsOf("d"));
     }
 
     @Test
@@ -29,10 +29,10 @@ class ProducerGroupsTest {
         producers.join("PG", second.client("c"));
 
         producers.connectionClosed(second);
-        assertEquals(Optional.empty(), producers.connectionOf("c"));
+        assertEquals(Map.of(), producers.connectionsOf("c"));
 
         producers.join("PG", first.client("c"));
-        assertEquals(Optional.of(first), producers.connectionOf("c"));
+        assertEquals(Map.of("", first), producers.connectionsOf("c"));
     }
 
     @Test
@@ -40,8 +40,8 @@ class ProducerGroupsTest {
         producers.join("PG", first.client("before"));
         producers.join("PG", first.client("after"));
 
-        assertEquals(Optional.empty(), producers.connectionOf("before"));
-        assertEquals(Optional.of(first), producers.connectionOf("after"));
+        assertEquals(Map.of(), producers.connectionsOf("before"));
+        assertEquals(Map.of("", first), producers.connectionsOf("after"));
     }
 
     @Test
@@ -51,6 +51,6 @@ class ProducerGroupsTest {
 
         producers.leave("PG1", "c", first);
 
-        assertEquals(Optional.of(first), producers.connectionOf("c"));
+        assertEquals(Map.of("", first), producers.connectionsOf("c"));
     }
 }

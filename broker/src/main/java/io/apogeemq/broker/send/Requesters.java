@@ -1,0 +1,88 @@
+package io.apogeemq.broker.send;
+
+import io.apogeemq.broker.group.ProducerGroups;
+import io.apogeemq.remoting.access.Rights;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.transport.Connection;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * Finds the client that waits for a reply. Any user can connect with any client id, so the broker notes which user
+ * has sent each request. If the request went to another broker, only the client id is known.
+ *
+ * <p>Threads: safe for any thread. The monitor guards the notes, and is held for one lookup for each user with notes.
+ */
+final class Requesters {
+    /** About 3 MiB. The users share them equally, so none can push out all notes of another. */
+    private static final int MAX_NOTES = 32_768;
+
+    private final ProducerGroups producers;
+
+    /** By user: the topic of each request, the oldest first. */
+    private final Map<String, Map<UUID, String>> notes = new HashMap<>();
+
+    Requesters(ProducerGroups producers) {
+        this.producers = producers;
+    }
+
+    /** Notes a request, unless it has no user, or its sender only passes on the request of another client. */
+    void asked(String clientId, String correlationId, String topic, Reply sender) {
+        String user = sender.rights().user();
+        if (!user.isEmpty()
+                && producers.clientIdOf(sender.connection()).orElse(clientId).equals(clientId)) {
+            note(user, key(clientId, correlationId), topic);
+        }
+    }
+
+    private synchronized void note(String user, UUID key, String topic) {
+        if (notes.putIfAbsent(user, new LinkedHashMap<>()) == null) {
+            notes.values().forEach(this::trim);
+        }
+        notes.get(user).put(key, topic);
+        trim(notes.get(user));
+    }
+
+    private void trim(Map<UUID, String> ofUser) {
+        Iterator<UUID> oldest = ofUser.keySet().iterator();
+        while (ofUser.size() > Math.max(1, MAX_NOTES / notes.size())) {
+            oldest.next();
+            oldest.remove();
+        }
+    }
+
+    /** The connections that a reply may be meant for. With more than one, nobody can tell. */
+    List<Connection> of(String clientId, String correlationId, Rights replier) {
+        Map<String, Connection> byUser = producers.connectionsOf(clientId);
+        Map<String, String> topicByUser = notesOf(clientId, correlationId);
+        if (topicByUser.isEmpty()) {
+            Connection own = byUser.get(replier.user());
+            return own == null ? List.copyOf(byUser.values()) : List.of(own);
+        }
+        // Only as a tie-break: a service may consume and reply as different users.
+        if (topicByUser.size() > 1) {
+            topicByUser.values().removeIf(topic -> !replier.mayUse(topic, Rights.SUB));
+        }
+        return topicByUser.keySet().stream().filter(byUser::containsKey).map(byUser::get).toList();
+    }
+
+    private synchronized Map<String, String> notesOf(String clientId, String correlationId) {
+        Map<String, String> topicByUser = new HashMap<>();
+        if (!notes.isEmpty()) {
+            UUID key = key(clientId, correlationId);
+            notes.forEach((user, its) -> topicByUser.compute(user, (any, none) -> its.get(key)));
+        }
+        return topicByUser;
+    }
+
+    /** A digest, since the client chooses the length of both. */
+    private static UUID key(String clientId, String correlationId) {
+        return UUID.nameUUIDFromBytes(
+                (clientId + '\2' + correlationId).getBytes(StandardCharsets.UTF_8));
+    }
+}
