@@ -167,7 +167,7 @@ public final class GroupAdminFeature {
         host.serve(
                 QUERY_CONSUME_TIME_SPAN,
                 queues::timeSpans,
-                Permission.group("group", SUB, GET),
+                offsets.progressOf("group"),
                 ADMIN,
                 ANY_ROLE);
         host.serve(
@@ -193,7 +193,7 @@ public final class GroupAdminFeature {
         host.serve(
                 PREVIEW_RESET_OFFSET,
                 reset::previewReset,
-                Permission.group("group", SUB, GET),
+                offsets.progressOf("group"),
                 ADMIN,
                 MASTER);
         host.serve(

@@ -31,20 +31,6 @@ import java.util.function.BooleanSupplier;
 
 /** Tells how far groups are behind. */
 public final class LagFeature {
-    private static final Permission LAG =
-            Permission.using(
-                    "Sub or Get on the group, or else on the topic; without both, as LIST_GROUP_SUMMARIES",
-                    (request, rights) -> {
-                        var asked = GetLagRequestHeader.read(request.fields());
-                        if (!asked.group().isEmpty()) {
-                            rights.requireGroup(asked.group(), List.of(SUB, GET));
-                        } else if (!asked.topic().isEmpty()) {
-                            rights.requireTopic(asked.topic(), List.of(SUB, GET));
-                        } else {
-                            rights.requireListing(GROUP);
-                        }
-                    });
-
     private static final Duration COUNT_INTERVAL = Duration.ofSeconds(1);
 
     private final LagCalculator calculator;
@@ -81,11 +67,11 @@ public final class LagFeature {
                         topics.configs(),
                         stats.counters(),
                         host.identity());
-        host.serve(GET_LAG, requests::lag, LAG, ADMIN, ANY_ROLE);
+        host.serve(GET_LAG, requests::lag, lagPermission(offsets), ADMIN, ANY_ROLE);
         host.serve(
                 GET_CONSUME_STATS,
                 requests::consumeStats,
-                Permission.group("consumerGroup", SUB, GET),
+                offsets.progressOf("consumerGroup"),
                 ADMIN,
                 ANY_ROLE);
         host.serve(
@@ -114,6 +100,21 @@ public final class LagFeature {
     /** Begins a reading of the lag by group and topic, for one thread that may block on the disk. */
     public BiFunction<String, TopicConfig, TopicLag> reading() {
         return calculator.read()::of;
+    }
+
+    private static Permission lagPermission(OffsetFeature offsets) {
+        return Permission.using(
+                "with a group, as GET_CONSUME_STATS; else Sub or Get on the topic; without both, as LIST_GROUP_SUMMARIES",
+                (request, rights) -> {
+                    var asked = GetLagRequestHeader.read(request.fields());
+                    if (!asked.group().isEmpty()) {
+                        offsets.requireProgress(rights, asked.group(), List.of(asked.topic()));
+                    } else if (!asked.topic().isEmpty()) {
+                        rights.requireTopic(asked.topic(), List.of(SUB, GET));
+                    } else {
+                        rights.requireListing(GROUP);
+                    }
+                });
     }
 
     private static void countWhileWatched(FeatureHost host, WaitingRetries retries) {

@@ -23,9 +23,12 @@ import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.access.Rights;
+import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.store.MessageStore;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -120,6 +123,36 @@ public final class OffsetFeature {
 
     public ConsumerOffsets committed() {
         return committed;
+    }
+
+    /** For a request that shows how far the group in this field is in the topics that the request names. */
+    public Permission progressOf(String groupField) {
+        return Permission.using(
+                "Sub or Get on the group; for a topic that it does not consume, also Pub, Sub or Get on the topic",
+                (request, rights) -> {
+                    HeaderFields fields = request.fields();
+                    requireProgress(
+                            rights,
+                            fields.stringOr(groupField, ""),
+                            List.of(
+                                    (fields.stringOr("topic", "")
+                                                    + ';'
+                                                    + fields.stringOr("topicList", ""))
+                                            .split(";")));
+                });
+    }
+
+    /** The progress in a topic shows its size and times, even if the group has nothing to do with it. */
+    public void requireProgress(Rights rights, String group, List<String> topics) {
+        rights.requireGroup(group, List.of(SUB, GET));
+        Set<String> consumed = committed.topicsOf(group);
+        for (String topic : topics) {
+            if (!topic.isEmpty()
+                    && !consumed.contains(topic)
+                    && consumers.find(group).subscriptionOrNull(topic) == null) {
+                rights.requireTopic(topic, List.of(PUB, SUB, GET));
+            }
+        }
     }
 
     public OffsetTable table() {
