@@ -22,7 +22,7 @@ import java.util.Optional;
  * 5  if none matches, the request is denied
  * </pre>
  *
- * <p>Threads: immutable. Lookups and decisions allocate nothing.
+ * <p>Threads: immutable. Lookups and {@link #allows} allocate nothing.
  */
 public final class AccessRules {
     /** Knows nobody, and so denies everything. */
@@ -59,7 +59,13 @@ public final class AccessRules {
         return whiteAddresses;
     }
 
-    /** Decides for a user of this snapshot, whose signature the caller has checked. */
+    /** Decides for a user of this snapshot, whose signature the caller has checked. Hot. */
+    public boolean allows(
+            User user, Action action, ResourceType type, String name, IpAddress from) {
+        return whiteAddresses.contains(from) || user.allows(action, type, name, from);
+    }
+
+    /** The same with the reason. */
     public Verdict decide(
             User user, Action action, ResourceType type, String name, IpAddress from) {
         return whiteAddresses.contains(from)

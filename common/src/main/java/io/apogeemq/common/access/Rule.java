@@ -4,7 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Allows or denies a user some actions on a resource: an entry of RocketMQ's ACL.
@@ -18,6 +20,9 @@ public record Rule(
         AddressSet sources,
         Decision decision) {
 
+    /** Rules share their sets of actions, of which there are at most 127. */
+    private static final Map<Set<Action>, Set<Action>> SHARED = new ConcurrentHashMap<>();
+
     public Rule {
         requireNonNull(policy, "policy");
         requireNonNull(resource, "resource");
@@ -26,7 +31,7 @@ public record Rule(
         if (actions.isEmpty()) {
             throw Words.invalid("the rule for " + resource + " names no action");
         }
-        actions = Collections.unmodifiableSet(EnumSet.copyOf(actions));
+        actions = SHARED.computeIfAbsent(EnumSet.copyOf(actions), Collections::unmodifiableSet);
     }
 
     /** A custom rule that allows actions from everywhere. */

@@ -5,9 +5,7 @@ import static java.util.Comparator.comparingInt;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /** The rules of one policy in the order of their rank. Those for a whole name are found by that name. */
 final class RuleIndex {
@@ -17,35 +15,49 @@ final class RuleIndex {
                     .thenComparing(comparingInt((Rule rule) -> rule.resource().rank()).reversed())
                     .thenComparing(Rule::decision);
 
-    private final Map<String, List<Verdict>> byName = new HashMap<>();
-    private final List<Verdict> byPrefix = new ArrayList<>();
+    /** A hash table with linear probing: a map of lists would take more memory than the rules. */
+    private final Rule[] byName;
+
+    private final List<Rule> byPrefix = new ArrayList<>();
 
     RuleIndex(List<Rule> rules, PolicyType policy) {
-        for (Rule rule :
-                rules.stream().filter(it -> it.policy() == policy).sorted(PRECEDENCE).toList()) {
-            Resource resource = rule.resource();
-            List<Verdict> list =
-                    resource.isPrefix()
-                            ? byPrefix
-                            : byName.computeIfAbsent(resource.name(), name -> new ArrayList<>(1));
-            list.add(Verdict.by(rule));
+        List<Rule> ranked =
+                rules.stream().filter(it -> it.policy() == policy).sorted(PRECEDENCE).toList();
+        byName = new Rule[4 * Integer.highestOneBit(Math.max(1, ranked.size()))];
+        for (Rule rule : ranked) {
+            if (rule.resource().isPrefix()) {
+                byPrefix.add(rule);
+            } else {
+                int slot = slotOf(rule.resource().name());
+                while (byName[slot] != null) { // so the rules of one name stay in their order
+                    slot = next(slot);
+                }
+                byName[slot] = rule;
+            }
         }
     }
 
     /** Hot: one lookup and a walk over the prefixes, without allocation. */
-    Verdict decide(Action action, ResourceType type, String name, IpAddress from) {
-        Verdict exact = first(byName.getOrDefault(name, List.of()), action, type, name, from);
-        return exact.rule().isPresent() ? exact : first(byPrefix, action, type, name, from);
-    }
-
-    private static Verdict first(
-            List<Verdict> ranked, Action action, ResourceType type, String name, IpAddress from) {
-        for (int i = 0; i < ranked.size(); i++) {
-            Verdict verdict = ranked.get(i);
-            if (verdict.rule().orElseThrow().matches(action, type, name, from)) {
-                return verdict;
+    Rule decidingOrNull(Action action, ResourceType type, String name, IpAddress from) {
+        for (int slot = slotOf(name); byName[slot] != null; slot = next(slot)) {
+            if (byName[slot].matches(action, type, name, from)) {
+                return byName[slot];
             }
         }
-        return Verdict.NO_RULE;
+        for (int i = 0; i < byPrefix.size(); i++) {
+            if (byPrefix.get(i).matches(action, type, name, from)) {
+                return byPrefix.get(i);
+            }
+        }
+        return null;
+    }
+
+    /** Multiplies, because numbered names have consecutive hash codes. */
+    private int slotOf(String name) {
+        return (name.hashCode() * 0x9E3779B9) >>> Integer.numberOfLeadingZeros(byName.length - 1);
+    }
+
+    private int next(int slot) {
+        return (slot + 1) & (byName.length - 1);
     }
 }

@@ -116,8 +116,21 @@ public final class User {
         if (isSuper()) {
             return Verdict.SUPER_USER;
         }
-        Verdict verdict = custom.decide(action, on, resource, from);
-        return verdict.rule().isPresent() ? verdict : defaults.decide(action, on, resource, from);
+        Rule rule = decidingOrNull(action, on, resource, from);
+        return rule == null ? Verdict.NO_RULE : Verdict.by(rule);
+    }
+
+    boolean allows(Action action, ResourceType on, String resource, IpAddress from) {
+        if (!isEnabled || isSuper()) {
+            return isEnabled;
+        }
+        Rule rule = decidingOrNull(action, on, resource, from);
+        return rule != null && rule.decision() == Decision.ALLOW;
+    }
+
+    private Rule decidingOrNull(Action action, ResourceType on, String resource, IpAddress from) {
+        Rule rule = custom.decidingOrNull(action, on, resource, from);
+        return rule != null ? rule : defaults.decidingOrNull(action, on, resource, from);
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.apogeemq.common.access;
 import java.util.Optional;
 
 /**
- * Whether a request is allowed, and why. Verdicts are made in advance, so a decision allocates nothing.
+ * Whether a request is allowed, and why.
  *
  * @param reason a clause without secrets, like {@code the rule 'Deny Pub on Topic:orders' decides}
  * @param rule the deciding one, if a rule decides

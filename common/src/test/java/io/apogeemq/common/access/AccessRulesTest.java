@@ -101,6 +101,9 @@ class AccessRulesTest {
                 userWith(rules).matching(PUB, TOPIC, "orders", HERE).stream().findFirst();
 
         assertEquals(first, publishing(rules).rule());
+        assertEquals(
+                publishing(rules).isAllowed(),
+                AccessRules.NONE.allows(userWith(rules), PUB, TOPIC, "orders", HERE));
     }
 
     @Provide
@@ -135,11 +138,11 @@ class AccessRulesTest {
         var rules = AccessRules.of(List.of(user), AddressSet.parse("::1"));
         var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         int decisions = 100_000;
-        assertTrue(rules.decide("u", PUB, TOPIC, "orders", HERE).isAllowed());
+        assertTrue(rules.allows(user, PUB, TOPIC, "orders", HERE));
 
         long before = threads.getCurrentThreadAllocatedBytes();
         for (int i = 0; i < decisions; i++) {
-            rules.decide("u", PUB, TOPIC, "orders", HERE);
+            rules.allows(user, PUB, TOPIC, "orders", HERE);
         }
 
         assertTrue(threads.getCurrentThreadAllocatedBytes() - before < decisions);
