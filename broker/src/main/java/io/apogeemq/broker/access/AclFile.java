@@ -22,6 +22,10 @@ record AclFile(Path path, AddressSet whiteAddresses, List<Account> accounts, Dat
         return accounts.stream().filter(it -> it.name().equals(name)).findFirst();
     }
 
+    long heapBytes() {
+        return accounts.stream().mapToLong(Account::heapBytes).sum();
+    }
+
     AclFile with(Account account) {
         List<Account> all = new ArrayList<>(accounts);
         all.replaceAll(old -> old.name().equals(account.name()) ? account : old);

@@ -38,15 +38,22 @@ final class AclFileReader {
             List.of("counter", "timestamp", "stateVersion");
 
     private final YamlFile yaml;
+    private final long roomBytes;
 
-    private AclFileReader(YamlFile yaml) {
+    private AclFileReader(YamlFile yaml, long roomBytes) {
         this.yaml = yaml;
+        this.roomBytes = roomBytes;
     }
 
-    /** Empty if the file has only comments. */
-    static Optional<AclFile> read(Path path, byte[] content, Consumer<String> warnings) {
+    /**
+     * Empty if the file has only comments.
+     *
+     * @param roomBytes the heap that its accounts may take
+     */
+    static Optional<AclFile> read(
+            Path path, byte[] content, long roomBytes, Consumer<String> warnings) {
         var yaml = new YamlFile(path, warnings);
-        return yaml.parse(content).map(root -> new AclFileReader(yaml).file(path, root));
+        return yaml.parse(content).map(root -> new AclFileReader(yaml, roomBytes).file(path, root));
     }
 
     private AclFile file(Path path, Node root) {
@@ -61,8 +68,16 @@ final class AclFileReader {
                     "this key belongs to an account: indent it");
         }
         Map<String, Account> accounts = new LinkedHashMap<>();
+        long heapBytes = 0;
         for (Node node : elements(file, "accounts")) {
             Account account = account(node);
+            heapBytes += account.heapBytes();
+            if (heapBytes > roomBytes) {
+                throw yaml.problem(
+                        node,
+                        "the accounts of all ACL files need more than a quarter of the heap: "
+                                + YamlFile.MORE_HEAP);
+            }
             if (accounts.putIfAbsent(account.name(), account) != null) {
                 yaml.warn(node, "this account is ignored: an earlier one has the same accessKey");
             }
@@ -99,11 +114,10 @@ final class AclFileReader {
                         in.containsKey("admin") && isTrue(in.get("admin")),
                         perms(in, "defaultTopicPerm", "topicPerms"),
                         perms(in, "defaultGroupPerm", "groupPerms"));
-        if (account.isAdmin()
-                && !(account.topics().byName().isEmpty() && account.groups().byName().isEmpty())) {
+        if (account.isAdmin() && !account.isSuper()) {
             yaml.warn(
                     node,
-                    "an admin may do everything, so its topicPerms and groupPerms have no effect");
+                    "this admin is no super user, and its permissions limit it, because it has topicPerms or groupPerms");
         }
         return account;
     }
@@ -119,15 +133,29 @@ final class AclFileReader {
     private Account.Perms perms(Map<String, Node> in, String defaultKey, String listKey) {
         Map<String, Perm> byName = new LinkedHashMap<>();
         for (Node node : elements(in, listKey)) {
-            Map.Entry<String, Perm> entry = value(node, Perm::parseEntry);
-            Perm earlier = byName.put(entry.getKey(), entry.getValue());
-            if (earlier != null && earlier != entry.getValue()) {
+            Map.Entry<String, String> entry = value(node, Perm::splitEntry);
+            Perm perm = perm(node, entry.getValue());
+            Perm earlier = byName.put(entry.getKey(), perm);
+            if (Perm.isPattern(entry.getKey())) {
+                yaml.warn(
+                        node,
+                        "this entry applies to nothing, as in RocketMQ 4: write whole names, or set "
+                                + defaultKey);
+            } else if (earlier != null && earlier != perm) {
                 yaml.warn(node, "this entry replaces an earlier one for the same name");
             }
         }
+        Node byDefault = in.get(defaultKey);
         return new Account.Perms(
-                in.containsKey(defaultKey) ? value(in.get(defaultKey), Perm::parse) : Perm.DENY,
-                byName);
+                byDefault == null ? Perm.DENY : perm(byDefault, yaml.text(byDefault)), byName);
+    }
+
+    private Perm perm(Node node, String text) {
+        Optional<Perm> known = Perm.find(text);
+        if (known.isEmpty()) {
+            yaml.warn(node, "this counts as DENY, as in RocketMQ 4: " + Perm.CHOICES);
+        }
+        return known.orElse(Perm.DENY);
     }
 
     private AddressSet addresses(Map<String, Node> in, String key) {

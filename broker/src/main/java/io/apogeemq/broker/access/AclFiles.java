@@ -13,12 +13,15 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +38,9 @@ final class AclFiles {
     static final int MAX_FILES = 100;
 
     private static final int MAX_FOLDER_DEPTH = 4;
+
+    /** For the accounts of all files. During a change, the old ones and the new ones are in the heap. */
+    private static final long ROOM_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
     private final Optional<Path> main;
     private final ReentrantLock lock = new ReentrantLock();
@@ -107,7 +113,7 @@ final class AclFiles {
             }
             List<AclFile> changed = edit.apply(files);
             try {
-                changed.forEach(AclFiles::write);
+                changed.forEach(this::write);
             } finally {
                 reload(true);
             }
@@ -116,9 +122,10 @@ final class AclFiles {
         }
     }
 
-    private static void write(AclFile file) {
+    private void write(AclFile file) {
         byte[] content = AclFileWriter.write(file);
-        AclFileReader.read(file.path(), content, warning -> {}); // within the limits
+        long room = ROOM_BYTES - heapBytes(files, path -> !path.equals(file.path()));
+        AclFileReader.read(file.path(), content, room, warning -> {}); // within the limits
         try {
             if (!Files.exists(file.path())
                     && file.path()
@@ -167,14 +174,17 @@ final class AclFiles {
     private void read(Map<Path, String> now) {
         List<AclFile> next = new ArrayList<>();
         List<String> problems = new ArrayList<>();
+        Set<Path> later = new HashSet<>(now.keySet());
         for (Path path : now.keySet()) {
+            later.remove(path);
             Optional<AclFile> old = files.stream().filter(it -> it.path().equals(path)).findFirst();
             if (old.isPresent() && problem.isEmpty() && now.get(path).equals(loaded.get(path))) {
                 next.add(old.get());
                 continue;
             }
             try {
-                next.add(read(path, old));
+                long used = heapBytes(next, any -> true) + heapBytes(files, later::contains);
+                next.add(read(path, old, ROOM_BYTES - used));
             } catch (MqException e) {
                 problems.add(e.getMessage());
                 old.ifPresent(next::add);
@@ -190,10 +200,18 @@ final class AclFiles {
         problem = String.join("; ", problems);
     }
 
-    private static AclFile read(Path path, Optional<AclFile> old) {
+    private static long heapBytes(List<AclFile> files, Predicate<Path> counts) {
+        return files.stream()
+                .filter(it -> counts.test(it.path()))
+                .mapToLong(AclFile::heapBytes)
+                .sum();
+    }
+
+    private static AclFile read(Path path, Optional<AclFile> old, long roomBytes) {
         try (InputStream in = Files.newInputStream(path)) {
             Optional<AclFile> file =
-                    AclFileReader.read(path, in.readNBytes(YamlFile.MAX_BYTES + 1), log::warn);
+                    AclFileReader.read(
+                            path, in.readNBytes(YamlFile.MAX_BYTES + 1), roomBytes, log::warn);
             if (file.isEmpty() && old.isPresent() && !old.get().equals(AclFile.empty(path))) {
                 // as a full disk leaves it
                 throw new MqException(

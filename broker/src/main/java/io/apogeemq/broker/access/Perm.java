@@ -8,7 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** What an account of RocketMQ 4 may do with a topic or group. Its errors quote nothing: a slip in a file can put a secret here. */
 enum Perm {
@@ -17,34 +19,50 @@ enum Perm {
     SUB,
     PUB_SUB;
 
+    static final String CHOICES = "a permission is DENY, PUB, SUB or PUB|SUB";
+
+    private static final Pattern NAME =
+            Pattern.compile("[!-~&&[^,]]{1," + Resource.MAX_NAME_CHARS + "}");
+
     static Perm parse(String text) {
+        return find(text).orElseThrow(() -> invalid(CHOICES));
+    }
+
+    static Optional<Perm> find(String text) {
         return switch (text.replace(" ", "").toUpperCase(Locale.ROOT)) {
-            case "DENY" -> DENY;
-            case "PUB" -> PUB;
-            case "SUB" -> SUB;
-            case "PUB|SUB", "SUB|PUB" -> PUB_SUB;
-            default -> throw invalid("a permission is DENY, PUB, SUB or PUB|SUB");
+            case "DENY" -> Optional.of(DENY);
+            case "PUB" -> Optional.of(PUB);
+            case "SUB" -> Optional.of(SUB);
+            case "PUB|SUB", "SUB|PUB" -> Optional.of(PUB_SUB);
+            default -> Optional.empty();
         };
     }
 
-    /** Reads {@code name=PERM}. */
-    static Map.Entry<String, Perm> parseEntry(String text) {
+    /** Splits {@code name=PERM}. */
+    static Map.Entry<String, String> splitEntry(String text) {
         String[] parts = text.split("=", -1);
         String name = parts[0].strip();
-        if (parts.length != 2 || !name.matches("[!-~&&[^*,]]{1," + Resource.MAX_NAME_CHARS + "}")) {
-            throw invalid(
-                    "write each entry like orders=PUB|SUB, with the whole name of one topic or group");
+        if (parts.length != 2 || !NAME.matcher(name).matches()) {
+            throw invalidEntry();
         }
-        return Map.entry(name, parse(parts[1]));
+        return Map.entry(name, parts[1]);
     }
 
-    /** Reads entries that are separated by commas. */
+    /** RocketMQ 4 takes such a name literally, so its entry applies to no topic or group. */
+    static boolean isPattern(String name) {
+        return name.contains("*");
+    }
+
+    /** Reads the entries of a request, which are separated by commas. */
     static Map<String, Perm> parseEntries(String list) {
         Map<String, Perm> perms = new LinkedHashMap<>();
         for (String text : list.split(",", -1)) {
             if (!text.isBlank()) {
-                Map.Entry<String, Perm> entry = parseEntry(text);
-                perms.put(entry.getKey(), entry.getValue());
+                Map.Entry<String, String> entry = splitEntry(text);
+                if (isPattern(entry.getKey())) {
+                    throw invalidEntry();
+                }
+                perms.put(entry.getKey(), parse(entry.getValue()));
             }
         }
         return perms;
@@ -67,6 +85,11 @@ enum Perm {
     @Override
     public String toString() {
         return name().replace('_', '|');
+    }
+
+    private static MqException invalidEntry() {
+        return invalid(
+                "write each entry like orders=PUB|SUB, with the whole name of one topic or group");
     }
 
     private static MqException invalid(String problem) {

@@ -22,9 +22,9 @@ import org.snakeyaml.engine.v2.events.AliasEvent;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.NodeEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -41,6 +41,10 @@ final class YamlFile {
     static final int MAX_BYTES = 4 << 20;
     static final int MAX_DEPTH = 16;
     static final int MAX_ALIASES = 50;
+    static final String MORE_HEAP = "remove accounts or entries, or give the broker a larger -Xmx";
+
+    /** The parser keeps about 300 bytes for each value until the whole file is read. */
+    static final long MAX_VALUES = Runtime.getRuntime().maxMemory() / 1024;
 
     private static final int MAX_MERGE_DEPTH = 3;
     private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
@@ -72,8 +76,12 @@ final class YamlFile {
                                     .map(it -> " (begun in line " + (it.getLine() + 1) + ")")
                                     .orElse("")
                             + ": indent with spaces, and quote a value that begins with * or another sign");
-        } catch (YamlEngineException e) {
-            throw problem(Optional.empty(), "the file has a control character, or is not YAML");
+        } catch (MqException e) {
+            throw e;
+        } catch (RuntimeException e) { // the parser also lets Java's own exceptions out
+            throw problem(
+                    Optional.empty(),
+                    "the file has a control character or a bad escape, or is not YAML");
         }
     }
 
@@ -91,8 +99,13 @@ final class YamlFile {
     private void checkLimits(Iterable<Event> events) {
         int depth = 0;
         int aliases = 0;
+        long values = 0;
         for (Event event : events) {
-            if (event instanceof CollectionStartEvent && ++depth > MAX_DEPTH) {
+            if (event instanceof NodeEvent && ++values > MAX_VALUES) {
+                throw problem(
+                        event.getStartMark(),
+                        "this heap can read " + MAX_VALUES + " values of one file: " + MORE_HEAP);
+            } else if (event instanceof CollectionStartEvent && ++depth > MAX_DEPTH) {
                 throw problem(
                         event.getStartMark(),
                         "this is nested deeper than " + MAX_DEPTH + " levels");

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class AclFileReaderTest {
     private static final Path PATH = Path.of("acl.yml");
+    private static final long ROOM_BYTES = 1 << 20;
     private static final String SAMPLE =
             """
             globalWhiteRemoteAddresses:
@@ -89,13 +90,69 @@ class AclFileReaderTest {
         assertEquals(List.of(), warnings);
     }
 
+    /** What is expected of Pub and Sub is what RocketMQ 4.9.8 answers. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    admin: true, defaultTopicPerm: DENY              ; Topic:B ; Pub Sub Get Create Update ; 0
+                    admin: true, topicPerms: []                      ; Topic:B ; Pub Sub Get Create Update ; 0
+                    admin: true, topicPerms: [A=PUB]                 ; Topic:A ; Pub Create Update         ; 1
+                    admin: true, topicPerms: [A=PUB]                 ; Topic:B ; Create Update             ; 1
+                    admin: true, topicPerms: [A=PUB]                 ; Group:G ; Create Update             ; 1
+                    admin: true, topicPerms: [A=PUB]                 ; Cluster:c ; Get Create Update       ; 1
+                    admin: true, groupPerms: [G=SUB]                 ; Topic:B ; Create Update             ; 1
+                    admin: true, topicPerms: ["*=PUB|SUB"]           ; Topic:B ; Create Update             ; 2
+                    defaultTopicPerm: SUB, topicPerms: [A=ALL]       ; Topic:A ; ''                        ; 1
+                    defaultTopicPerm: hush                           ; Topic:A ; ''                        ; 1
+                    topicPerms: ["*=PUB|SUB"]                        ; Topic:A ; ''                        ; 1
+                    defaultTopicPerm: PUB, topicPerms: ["A*=DENY"]   ; Topic:A ; Pub                       ; 1
+                    defaultTopicPerm: DENY                           ; Topic:RMQ_SYS_TRACE_TOPIC ; Pub     ; 0
+                    topicPerms: [RMQ_SYS_TRACE_TOPIC=DENY]           ; Topic:RMQ_SYS_TRACE_TOPIC ; Pub     ; 0
+                    topicPerms: [RMQ_SYS_TRACE_TOPIC=SUB]            ; Topic:RMQ_SYS_TRACE_TOPIC ; Pub Sub Get ; 0
+                    """)
+    void unusualAccountsMeanWhatTheyMeanToRocketMq4AlsoAfterARewrite(
+            String keys, String resource, String actions, int warningCount) {
+        AclFile file = read("accounts: [{accessKey: one, secretKey: first, " + keys + "}]");
+        var rules = AccessRules.of(List.of(file.accounts().get(0).toUser()), AddressSet.NONE);
+
+        assertEquals(
+                "[" + actions + "]", allowed(rules, "one", resource).toString().replace(",", ""));
+        assertEquals(warningCount, warnings.size(), warnings::toString);
+        assertFalse(warnings.toString().contains("hush"));
+        assertEquals(file, read(new String(AclFileWriter.write(file), UTF_8)));
+    }
+
+    @Test
+    void readsAnEmojiAtTheEndOfTheParsersBuffer() {
+        assertEquals(read(SAMPLE), read("#" + "x".repeat(1023) + "\ud83d\ude00\n" + SAMPLE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "a: \"\\UFFFFFFFF\"",
+                "a: \"\\U7FFFFFFF\"",
+                "a: \"\\u12",
+                "a: \"\\x",
+                "a: !<%ff> b",
+                "a: !<> b",
+                "a: |99999999999\n b"
+            })
+    void everyFailureOfTheParserNamesTheFile(String text) {
+        assertTrue(problemOf(text).startsWith("acl.yml"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void readsWhatWindowsSaves(String encoding) {
         byte[] content =
                 ("\ufeff" + SAMPLE.replace("\n", "\r\n")).getBytes(Charset.forName(encoding));
 
-        assertEquals(read(SAMPLE), AclFileReader.read(PATH, content, warnings::add).orElseThrow());
+        assertEquals(
+                read(SAMPLE),
+                AclFileReader.read(PATH, content, ROOM_BYTES, warnings::add).orElseThrow());
     }
 
     @ParameterizedTest
@@ -109,8 +166,7 @@ class AclFileReaderTest {
                     `"hush: hush"`      ; hush: hush           ; 19 ; not valid YAML
                     `"hush: hush"`      ; [hush]               ; 19 ; one value
                     `"hush: hush"`      ; ``                   ; 18 ; needs an accessKey and a secretKey
-                    orders=PUB|SUB      ; orders=hush          ; 13 ; DENY, PUB, SUB
-                    orders=PUB|SUB      ; orders*=PUB          ; 13 ; whole name
+                    orders=PUB|SUB      ; hush                 ; 13 ; whole name
                     192.168.1.*         ; hush.example.com     ; 20 ; not resolved
                     admin: true         ; admin: hush          ; 21 ; true or false
                     topicPerms          ; topicPerm            ; 11 ; did you mean 'topicPerms'
@@ -213,7 +269,8 @@ class AclFileReaderTest {
     }
 
     private AclFile read(String text) {
-        return AclFileReader.read(PATH, text.getBytes(UTF_8), warnings::add).orElseThrow();
+        return AclFileReader.read(PATH, text.getBytes(UTF_8), ROOM_BYTES, warnings::add)
+                .orElseThrow();
     }
 
     private String problemOf(String text) {

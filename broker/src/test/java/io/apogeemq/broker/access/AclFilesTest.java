@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.access.User;
 import io.apogeemq.common.error.MqException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -89,6 +90,74 @@ class AclFilesTest {
 
         Files.writeString(main, "accounts: [a]");
         assertThrows(MqException.class, () -> AclFiles.load(main));
+    }
+
+    @Test
+    void largeFilesAreReplacedOrRefusedWithoutExhaustingTheHeap()
+            throws IOException, InterruptedException {
+        Path output = conf.resolve("output");
+        Process process =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-Xmx64m",
+                                "-XX:+UseSerialGC",
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                InSmallHeap.class.getName(),
+                                conf.toString())
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start();
+        try {
+            assertEquals(0, process.waitFor(), Files.readString(output));
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    /** A quarter of the default heap, and of 2,000 accounts with 90 entries each. */
+    static final class InSmallHeap {
+        private InSmallHeap() {}
+
+        public static void main(String[] args) throws IOException {
+            Path main = Path.of(args[0], "plain_acl.yml");
+            AclFiles files = AclFiles.load(Files.writeString(main, accounts("old")));
+            List<User> before = users(files);
+            Files.writeString(main, accounts("newer"));
+            settle(files);
+            List<User> after = users(files);
+            assertEquals("", files.problem());
+            assertEquals("old0 newer0", before.get(0).name() + " " + after.get(0).name());
+
+            Path second = Files.createDirectories(main.resolveSibling("acl")).resolve("b.yml");
+            Files.writeString(second, accounts("more"));
+            settle(files);
+            assertTrue(files.problem().contains("a quarter of the heap"), files.problem());
+            Files.writeString(second, "a: [" + "b,".repeat(1 << 20) + "]");
+            settle(files);
+            assertTrue(files.problem().startsWith(second + ":1: this heap"), files.problem());
+            assertEquals(after.size(), names(files).size());
+        }
+
+        private static List<User> users(AclFiles files) {
+            return files.current().get(0).accounts().stream().map(Account::toUser).toList();
+        }
+
+        private static String accounts(String prefix) {
+            var text = new StringBuilder("accounts:\n");
+            for (int account = 0; account < 500; account++) {
+                text.append(
+                        "- accessKey: "
+                                + prefix
+                                + account
+                                + "\n  secretKey: 12345678\n  topicPerms:\n");
+                for (int topic = 0; topic < 90; topic++) {
+                    text.append("  - t" + account + "-" + topic + "=PUB\n");
+                }
+            }
+            return text.toString();
+        }
     }
 
     private static void assertKept(AclFiles files, String problem) {

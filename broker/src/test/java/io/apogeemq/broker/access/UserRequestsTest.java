@@ -263,7 +263,7 @@ class UserRequestsTest {
         start("aclEnable=true", "plainAclFile=" + file);
         assertEquals(SUCCESS, send(ALICE));
 
-        Files.writeString(file, ACCOUNTS.replace("=PUB", "=PUBLISH"));
+        Files.writeString(file, ACCOUNTS.replace("=PUB", ""));
         await().atMost(PATIENCE)
                 .until(
                         () ->
