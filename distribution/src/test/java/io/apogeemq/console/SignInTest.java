@@ -270,6 +270,19 @@ class SignInTest {
     }
 
     @Test
+    void onlyAChangeMayHaveALargeBody() {
+        String form = "next=/" + "x".repeat(1 << 20);
+
+        for (Http visitor : List.of(nobody, root)) {
+            HttpResponse<String> answer = visitor.post("/sign-in", form);
+            assertEquals(413, answer.statusCode());
+            assertTrue(answer.body().length() < 64 << 10);
+        }
+        assertEquals(413, root.post("/sign%2Din", form).statusCode());
+        root.json("/api/v1/topics/" + TOPIC + "/messages?deliverAt=+2h", form);
+    }
+
+    @Test
     void afterTooManyWrongPasswordsOnlyOpenSessionsGoOn() {
         Http http = cluster.http();
         Http session = http.signedIn(ROOT);

@@ -9,6 +9,7 @@ import io.apogeemq.console.api.NoInput;
 import io.apogeemq.console.api.OpenApi;
 import io.apogeemq.console.api.Operation;
 import io.apogeemq.http.Handler;
+import io.apogeemq.http.HttpError;
 import io.apogeemq.http.Request;
 import io.apogeemq.http.Response;
 import io.apogeemq.http.Routes;
@@ -39,6 +40,9 @@ import org.slf4j.LoggerFactory;
  * <p>Threads: filled by one thread before the first request; then safe for any thread.
  */
 public final class Site implements Handler, AutoCloseable {
+    /** Holds a sign-in with the longest name, password and URL, with every byte escaped. */
+    private static final int MAX_SMALL_BODY_BYTES = 64 << 10;
+
     private static final Logger log = LoggerFactory.getLogger(Site.class);
     private static final int REFRESH_THREADS = 4;
 
@@ -129,7 +133,13 @@ public final class Site implements Handler, AutoCloseable {
 
     /** Declares a step of signing in or out, which every policy allows. */
     public void door(String method, String path, Function<Call, Response> answer) {
-        routes.add(method, path, request -> answer.apply(call(request, "")));
+        routes.add(
+                method,
+                path,
+                request -> {
+                    requireSmallBody(request);
+                    return answer.apply(call(request, ""));
+                });
     }
 
     /** Declares a download or a stream of events, with GET, below {@code /api/v1}. */
@@ -193,11 +203,21 @@ public final class Site implements Handler, AutoCloseable {
                 pattern,
                 request -> {
                     Call call = call(request, request.query().first(Link.DONE).orElse(""));
-                    if (!method.equals("GET")) {
+                    if (method.equals("GET")) {
+                        requireSmallBody(request);
+                    } else {
                         call.policy().requireChange();
                     }
                     return answer.apply(call);
                 });
+    }
+
+    /** A parsed body takes many times its size, so only a visitor who may change things sends a large one. */
+    private static void requireSmallBody(Request request) {
+        if (request.body().length > MAX_SMALL_BODY_BYTES) {
+            throw new HttpError(
+                    413, "the body of this request can have " + MAX_SMALL_BODY_BYTES + " bytes");
+        }
     }
 
     void describe(Operation operation) {
