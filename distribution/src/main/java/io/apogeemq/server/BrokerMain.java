@@ -106,6 +106,9 @@ public final class BrokerMain implements ServerProgram {
                     !start.line().hasOption("p"),
                     start.line().hasOption("explain"));
         }
+        if (enablesProxy || GrpcKeys.hasPort(values)) {
+            ProxyFile.check(start, values, enablesProxy);
+        }
         values.notice().ifPresent(log::warn);
         EventLoops loops = start.parts().add(ioThreads(values, start.warnings()::add));
         MonitoringPort monitoring = start.parts().add(new MonitoringPort(loops, STARTING));

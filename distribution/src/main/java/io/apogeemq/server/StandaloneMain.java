@@ -82,6 +82,9 @@ public final class StandaloneMain implements ServerProgram {
         ConfigValues values = resolver.resolve();
         values.notice().ifPresent(log::warn);
         start.warnings().checkBroker(values);
+        if (!line.hasOption("noGrpc")) {
+            ProxyFile.check(start, values, false);
+        }
         StandaloneServer server =
                 start.parts()
                         .add(

@@ -155,6 +155,38 @@ class BrokerMainTest {
         assertEquals("", printed());
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {
+                "\"authenticationEnabled\": true; brokerName=a; 6",
+                "\"enableACL\" : \"true\"; brokerName=a; 6",
+                "\"authorizationEnabled\":true; authenticationEnabled=true; 6",
+                "\"authenticationEnabled\": true; authenticationEnabled=true; 4",
+                "\"authenticationEnabled\": false; brokerName=a; 4",
+                "// \"authenticationEnabled\": true; brokerName=a; 4"
+            })
+    void opensNoGatewayThatTheFileOfApachesProxyWantsClosed(String member, String setting, int exit)
+            throws IOException {
+        Path file = Files.createDirectories(home.resolve("apache/conf")).resolve("rmq-proxy.json");
+        Files.writeString(file, "{\n" + member + "\n}");
+        // A start that passes the check ends at this port, with exit code 4.
+        try (ServerSocket taken =
+                new ServerSocket(TestPorts.next(), 1, InetAddress.getByName("127.0.0.1"))) {
+            assertEquals(
+                    exit,
+                    run(
+                            Map.of("ROCKETMQ_HOME", home.resolve("apache").toString()),
+                            "--enable-proxy",
+                            "listenPort=" + taken.getLocalPort(),
+                            "bindAddress=127.0.0.1",
+                            "initAuthenticationUser={\"username\":\"root\",\"password\":\"hush-root\"}",
+                            setting),
+                    this::complained);
+        }
+        assertEquals(exit == 6, complained().contains(file.toString()), complained());
+    }
+
     @Test
     void saysThatThePortForSlavesIsTaken() throws IOException {
         try (ServerSocket taken =
