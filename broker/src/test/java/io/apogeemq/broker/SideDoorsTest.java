@@ -211,6 +211,45 @@ class SideDoorsTest {
     }
 
     @Test
+    void aRetryNamesItsTopicWithoutTheNamespaceOfItsGroup() {
+        Credentials tenant =
+                user(
+                        "tenant",
+                        allow("Topic:ns%orders", SUB),
+                        allow("Topic:%DLQ%ns%old", PUB, SUB),
+                        allow("Group:ns%G", SUB),
+                        allow("Group:other%G", SUB));
+
+        for (String origin : List.of("orders", "ns%orders", "%RETRY%G", "%DLQ%old")) {
+            succeeds(tenant, Appends.send("%RETRY%ns%G", "RETRY_TOPIC\1" + origin + "\2"));
+        }
+        assertTrue(
+                refused(tenant, Appends.send("%RETRY%ns%G", "RETRY_TOPIC\1wages\2"))
+                        .contains("'ns%wages'"));
+        succeeds(tenant, Appends.send("%DLQ%ns%old", "RETRY_TOPIC\1orders\2"));
+        refused(tenant, Appends.send("%RETRY%other%G", "RETRY_TOPIC\1orders\2"));
+    }
+
+    @Test
+    void aConsumerWithoutARightKeepsNoOtherOfItsConnectionOut() {
+        Credentials shared = user("shared", allow("Topic:open*", SUB), allow("Group:sh-*", SUB));
+        succeeds(shared, heartbeat("sh-strays", "open"));
+
+        Answer answer =
+                succeeds(
+                        shared,
+                        heartbeat(
+                                consumer("sh-strays", "wages"),
+                                consumer("foreign", "open"),
+                                consumer("sh-good", "open")));
+
+        assertTrue(answer.remark().contains("Sub on topic 'wages'"), answer.remark());
+        succeeds(ROOT, members("sh-good"));
+        assertEquals(SYSTEM_ERROR, call(ROOT, members("sh-strays")).code());
+        assertEquals(SYSTEM_ERROR, call(ROOT, members("foreign")).code());
+    }
+
+    @Test
     void aWaitingMessageArrivesWhereItWasSentWhateverItsPropertiesSay() {
         String elsewhere = "REAL_TOPIC\1wages\2REAL_QID\0010\2";
         Answer half = succeeds(mallory, Appends.half("open-later", "PG", elsewhere));
@@ -508,6 +547,17 @@ class SideDoorsTest {
     }
 
     private static RemotingCommand heartbeat(String group, String topic) {
+        return heartbeat(consumer(group, topic));
+    }
+
+    private static RemotingCommand heartbeat(ConsumerData... consumers) {
+        return RemotingCommand.request(
+                HEART_BEAT,
+                CommandHeader.EMPTY,
+                new HeartbeatData("c", List.of(), List.of(consumers), 0, false).toJson());
+    }
+
+    private static ConsumerData consumer(String group, String topic) {
         var subscriptions =
                 Stream.of("open-quiet", topic)
                         .map(
@@ -521,18 +571,13 @@ class SideDoorsTest {
                                                 Set.of(),
                                                 false))
                         .toList();
-        var consumer =
-                new ConsumerData(
-                        group,
-                        ConsumeType.values()[0],
-                        MessageModel.CLUSTERING,
-                        ConsumeFrom.values()[0],
-                        subscriptions,
-                        false);
-        return RemotingCommand.request(
-                HEART_BEAT,
-                CommandHeader.EMPTY,
-                new HeartbeatData("c", List.of(), List.of(consumer), 0, false).toJson());
+        return new ConsumerData(
+                group,
+                ConsumeType.values()[0],
+                MessageModel.CLUSTERING,
+                ConsumeFrom.values()[0],
+                subscriptions,
+                false);
     }
 
     private static RemotingCommand members(String group) {

@@ -71,7 +71,11 @@ public final class CopyJobFeature {
                         () -> {});
 
         var targets =
-                new RedriveTargets(topics.configs(), topics.system(), pops::retryTopicForRedrive);
+                new RedriveTargets(
+                        topics.configs(),
+                        topics.system(),
+                        pops::retryTopicForRedrive,
+                        (group, topic) -> offsets.committed().topicsOf(group).contains(topic));
         Optional<CopyEngine> engine =
                 host.onMaster(() -> engine(host, state, topics, delays, targets, nameServers));
         new RedriveFeature(host, engine, targets, acks);

@@ -40,14 +40,7 @@ public final class HeartbeatProcessor {
     static final Permission HEARTBEAT =
             Permission.using(
                     "any user; for each consumer, Sub on the group and on its topics",
-                    (request, rights) -> {
-                        for (ConsumerData consumer :
-                                HeartbeatData.fromJson(request.bodyBytes()).consumerDataSet()) {
-                            rights.requireGroup(consumer.groupName(), Rights.SUB);
-                            consumer.subscriptionDataSet()
-                                    .forEach(it -> rights.requireTopic(it.topic(), Rights.SUB));
-                        }
-                    });
+                    (request, rights) -> {}); // the handler checks each consumer by itself
 
     static final Permission UNREGISTER =
             Permission.using(
@@ -109,14 +102,46 @@ public final class HeartbeatProcessor {
             producers.join(producer.groupName(), client);
         }
         boolean wantsFullForm = data.heartbeatFingerprint() == 0;
+        RequestRefused refusal = null;
+        boolean isAnyAdmitted = false;
         for (ConsumerData consumer : data.consumerDataSet()) {
-            wantsFullForm |= !accept(client, consumer, data);
+            if (refusal == null) { // only the first goes into the audit log
+                refusal = refusalOrNull(consumer, reply.rights());
+            }
+            if (refusal == null || mayConsume(consumer, reply.rights())) {
+                isAnyAdmitted = true;
+                wantsFullForm |= !accept(client, consumer, data);
+            } else {
+                consumers.leave(consumer.groupName(), client.clientId(), reply.connection());
+                wantsFullForm = true;
+            }
         }
+        if (refusal != null && !isAnyAdmitted) {
+            throw refusal;
+        }
+        // The other consumers need a successful answer: see warnOfInvalidFilters.
         reply.send(
                 RemotingCommand.response(
                         ResponseCode.SUCCESS,
-                        null,
+                        refusal == null ? null : refusal.getMessage(),
                         new HeartbeatResponseHeader(SUPPORTS_V2, wantsFullForm)));
+    }
+
+    private static RequestRefused refusalOrNull(ConsumerData consumer, Rights rights) {
+        try {
+            rights.requireGroup(consumer.groupName(), Rights.SUB);
+            consumer.subscriptionDataSet()
+                    .forEach(it -> rights.requireTopic(it.topic(), Rights.SUB));
+            return null;
+        } catch (RequestRefused e) {
+            return e;
+        }
+    }
+
+    private static boolean mayConsume(ConsumerData consumer, Rights rights) {
+        return rights.mayJoin(consumer.groupName())
+                && consumer.subscriptionDataSet().stream()
+                        .allMatch(it -> rights.mayUse(it.topic(), Rights.SUB));
     }
 
     /** The names stay in memory as long as the client is connected. */

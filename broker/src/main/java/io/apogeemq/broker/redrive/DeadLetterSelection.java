@@ -105,7 +105,9 @@ public final class DeadLetterSelection implements Selection {
                     origin(letter),
                     !letter.property(PropertyKeys.FIRST_POP_TIME).isEmpty());
         }
-        return order.target().isEmpty() ? origin(letter) : order.target();
+        return order.target().isEmpty()
+                ? targets.originalTopic(order.group(), origin(letter))
+                : order.target();
     }
 
     /** A dead letter that had no room for the name of its topic is a copy of a message there. */

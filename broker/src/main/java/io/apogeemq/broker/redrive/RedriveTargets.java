@@ -1,5 +1,6 @@
 package io.apogeemq.broker.redrive;
 
+import io.apogeemq.broker.topic.Namespaces;
 import io.apogeemq.broker.topic.SystemTopics;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.GroupName;
@@ -7,6 +8,7 @@ import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /**
  * Decides which topics dead letters can be sent to.
@@ -23,8 +25,15 @@ public final class RedriveTargets {
     private final TopicConfigs topics;
     private final PopRetries popRetries;
     private final SystemTopics systemTopics;
+    private final BiPredicate<String, String> hasOffsets;
 
-    public RedriveTargets(TopicConfigs topics, SystemTopics systemTopics, PopRetries popRetries) {
+    /** @param hasOffsets whether a group has offsets in a topic */
+    public RedriveTargets(
+            TopicConfigs topics,
+            SystemTopics systemTopics,
+            PopRetries popRetries,
+            BiPredicate<String, String> hasOffsets) {
+        this.hasOffsets = hasOffsets;
         this.popRetries = popRetries;
         this.topics = topics;
         this.systemTopics = systemTopics;
@@ -33,6 +42,17 @@ public final class RedriveTargets {
     /** Where a dead letter goes that is sent back to its group. */
     String retryTopic(String group, String origin, boolean wasPopped) {
         return popRetries.topicFor(group, origin, wasPopped).orElse(GroupName.retryTopic(group));
+    }
+
+    /**
+     * The topic that a dead letter means by its origin. A client writes that name without its namespace, and
+     * needs no right on the topic of that name outside it.
+     */
+    String originalTopic(String group, String origin) {
+        String full = Namespaces.inThatOf(group, origin);
+        return origin.isEmpty() || full.equals(origin) || hasOffsets.test(group, origin)
+                ? origin
+                : full;
     }
 
     boolean exists(String topic) {

@@ -3,6 +3,7 @@ package io.apogeemq.broker.send;
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.config.TransactionKeys;
+import io.apogeemq.broker.topic.Namespaces;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.PropertyScanner;
 import io.apogeemq.common.message.SysFlag;
@@ -83,7 +84,9 @@ final class MessageChecks {
             String origin =
                     originTopic(fields, SendMessageRequestHeader.propertiesField(request.code()));
             if (!origin.isEmpty()) {
-                rights.requireTopic(origin, Rights.SUB);
+                // A client in a namespace writes the name without it.
+                String group = topic.substring(topic.indexOf('%', 1) + 1);
+                rights.requireEitherTopic(Namespaces.inThatOf(group, origin), origin, Rights.SUB);
             } else if (!isDeadLetter && topic.indexOf('_') >= 0) {
                 rights.requireSuperUser(); // it may also be where another group pops its retries
             }

@@ -37,7 +37,8 @@ public final class EngineFixture {
                 new RedriveTargets(
                         topics,
                         new SystemTopics(broker.identity(), broker.topics()),
-                        (group, origin, wasPopped) -> Optional.empty());
+                        (group, origin, wasPopped) -> Optional.empty(),
+                        (group, topic) -> false);
         var parts =
                 new CopyEngine.Parts(
                         BROKER,

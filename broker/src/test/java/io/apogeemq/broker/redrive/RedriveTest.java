@@ -12,6 +12,7 @@ import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import io.apogeemq.remoting.protocol.redrive.RedriveList;
@@ -83,6 +84,39 @@ class RedriveTest {
         assertEquals(2, ended.sent());
         assertEquals(List.of("m0", "m1"), texts("Orders", 0, 2, 4));
         assertFalse(message("Orders", 2).properties().has(PropertyKeys.RETRY_TOPIC));
+    }
+
+    @Test
+    void staysInTheNamespaceOfTheGroup() {
+        broker.createTopic("%DLQ%ns%Workers", 1, 6);
+        // As an orderly consumer gives up on it.
+        broker.send("%DLQ%ns%Workers", 0, "RETRY_TOPIC\1Orders\2", bytes("m0"));
+        broker.awaitVisible("%DLQ%ns%Workers", 0, 1);
+
+        assertEquals(0, redrive("ns%Workers", DeadLetterFilter.ALL, "").sent());
+        broker.createTopic("ns%Orders", 1, 6);
+        assertEquals(1, redrive("ns%Workers", DeadLetterFilter.ALL, "").sent());
+
+        assertEquals(List.of("m0"), texts("ns%Orders", 0, 0, 1));
+    }
+
+    @Test
+    void aGroupWithAPercentSignMayConsumeOutsideANamespace() {
+        makeDeadLetters("half%Workers", 1);
+        CommandHeader commit =
+                out -> {
+                    out.put("consumerGroup", "half%Workers");
+                    out.put("topic", "Orders");
+                    out.put("queueId", "0");
+                    out.put("commitOffset", "1");
+                };
+        assertEquals(
+                ResponseCode.SUCCESS,
+                broker.call(RequestCode.UPDATE_CONSUMER_OFFSET, commit).code());
+
+        assertEquals(1, redrive("half%Workers", DeadLetterFilter.ALL, "").sent());
+
+        assertEquals(List.of("m0"), texts("Orders", 0, 1, 2));
     }
 
     @Test

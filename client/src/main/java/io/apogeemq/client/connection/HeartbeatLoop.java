@@ -1,6 +1,7 @@
 package io.apogeemq.client.connection;
 
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -189,6 +190,12 @@ public final class HeartbeatLoop {
                     code,
                     remark);
             return 0;
+        }
+        if (remark != null && remark.startsWith(Guard.NOT_AUTHORIZED)) {
+            log.warn(
+                    "broker refuses a consumer of this client, which gets no messages from it broker={} remark={}",
+                    address,
+                    remark);
         }
         lastBeatNanos.put(address, clock.nanoTime());
         return 1;

@@ -136,6 +136,13 @@ public final class Rights {
         }
     }
 
+    /** For a name that has two readings. A refusal names the first. */
+    public void requireEitherTopic(String topic, String other, List<Action> anyOf) {
+        if (!allowsTopic(other, anyOf)) {
+            requireTopic(topic, anyOf);
+        }
+    }
+
     public void requireGroup(String group, List<Action> anyOf) {
         note("group", group);
         if (!allows(ResourceType.GROUP, group, anyOf)) {
@@ -261,7 +268,7 @@ public final class Rights {
         }
         String resource = name.isEmpty() ? ALL_NAMES : name;
         for (int i = 0; i < anyOf.size(); i++) {
-            if (rules.decide(user, anyOf.get(i), type, resource, sender.address()).isAllowed()) {
+            if (rules.allows(user, anyOf.get(i), type, resource, sender.address())) {
                 return true;
             }
         }
