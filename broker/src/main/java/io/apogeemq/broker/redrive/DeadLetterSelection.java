@@ -105,9 +105,7 @@ public final class DeadLetterSelection implements Selection {
                     origin(letter),
                     !letter.property(PropertyKeys.FIRST_POP_TIME).isEmpty());
         }
-        return order.target().isEmpty()
-                ? targets.originalTopic(order.group(), origin(letter))
-                : order.target();
+        return order.target().isEmpty() ? origin(letter) : order.target();
     }
 
     /** A dead letter that had no room for the name of its topic is a copy of a message there. */
@@ -115,7 +113,7 @@ public final class DeadLetterSelection implements Selection {
         String named = DeadLetterFilter.originTopic(letter.properties());
         return named.isEmpty() && letter.isCopy()
                 ? read(letter.sourceOffset(), SourceRecord::topic).orElse("")
-                : named;
+                : targets.originalTopic(order.group(), named);
     }
 
     /** A copy that can go through all retries again. */

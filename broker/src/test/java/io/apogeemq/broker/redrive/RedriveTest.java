@@ -100,6 +100,21 @@ class RedriveTest {
         assertEquals(List.of("m0"), texts("ns%Orders", 0, 0, 1));
     }
 
+    /** With the short name, it would pass for a POP retry of {@code Orders}, which the group's user may not read. */
+    @Test
+    void namesTheOriginWithItsNamespaceInTheRetryTopic() {
+        String retries = "%RETRY%ns%Workers_Orders";
+        broker.createTopic(retries, 1, 6);
+        broker.createTopic("%DLQ%ns%Workers_Orders", 1, 6);
+        broker.send("%DLQ%ns%Workers_Orders", 0, "RETRY_TOPIC\1Orders\2", bytes("m0"));
+        broker.awaitVisible("%DLQ%ns%Workers_Orders", 0, 1);
+
+        assertEquals(1, redrive("ns%Workers_Orders", DeadLetterFilter.ALL, retries).sent());
+
+        broker.awaitVisible(retries, 0, 1);
+        assertEquals("ns%Orders", property(message(retries, 0), PropertyKeys.RETRY_TOPIC));
+    }
+
     @Test
     void aGroupWithAPercentSignMayConsumeOutsideANamespace() {
         makeDeadLetters("half%Workers", 1);
