@@ -3,6 +3,8 @@ package io.apogeemq.broker;
 import static io.apogeemq.broker.Tenant.REPLY_TOPIC;
 import static io.apogeemq.broker.Tenant.bodies;
 import static io.apogeemq.broker.Tenant.eventually;
+import static io.apogeemq.common.access.Action.PUB;
+import static io.apogeemq.common.access.Action.SUB;
 import static io.apogeemq.remoting.code.ResponseCode.NO_PERMISSION;
 import static io.apogeemq.remoting.code.ResponseCode.SUCCESS;
 import static io.apogeemq.remoting.code.ResponseCode.SYSTEM_ERROR;
@@ -10,6 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.access.Resource;
+import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -107,6 +111,38 @@ class SharedNamesTest {
 
             assertEquals(List.of("for a"), a.replies);
             assertEquals(List.of("for b"), b.replies);
+        }
+    }
+
+    @Test
+    void aReplyPassesAServiceThatForwardedTheRequestBeforeItsFirstHeartbeat() {
+        try (Tenant service = new Tenant(broker, "S", "GS")) {
+            service.allowReplies();
+            a.allow(Rule.allow(Resource.parse("Topic:B"), SUB));
+            a.allow(Rule.allow(Resource.parse("Topic:S"), PUB));
+            b.connect("c");
+            b.request("c", "1", "question");
+            a.send("S", "1", "REPLY_TO_CLIENT\1c\2CORRELATION_ID\0011\2", "question");
+
+            assertEquals(SUCCESS, service.reply(REPLY_TOPIC, "c", "1", "answer"));
+            assertEquals(List.of("answer"), b.replies);
+        }
+    }
+
+    @Test
+    void aReplyReachesARequesterWhoseHeartbeatsNeedNoSignature(@TempDir Path directory) {
+        try (BrokerFixture lenient =
+                        Tenant.broker(
+                                directory,
+                                "authenticationWhitelist=34",
+                                "authorizationWhitelist=34");
+                Tenant user = new Tenant(lenient, "U", "GU")) {
+            user.allowReplies();
+            user.connect("c");
+            user.request("c", "1", "question");
+
+            assertEquals(SUCCESS, user.reply(REPLY_TOPIC, "c", "1", "answer"));
+            assertEquals(List.of("answer"), user.replies);
         }
     }
 

@@ -43,6 +43,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A user with one topic, one group and a connection of its own. It records all that the broker tells it. */
 final class Tenant implements AutoCloseable {
@@ -60,15 +61,17 @@ final class Tenant implements AutoCloseable {
     private final RemotingClient client;
 
     /** A broker with access control, which asks about transactions and delivers retries soon. */
-    static BrokerFixture broker(Path directory) {
+    static BrokerFixture broker(Path directory, String... more) {
+        Stream<String> settings =
+                Stream.of(
+                        "authorizationEnabled=true",
+                        "initAuthenticationUser={\"username\":\"root\",\"password\":\"hush-root\"}",
+                        "messageDelayLevel=1s",
+                        "transactionTimeOut=100",
+                        "transactionCheckInterval=100",
+                        "transactionCheckMax=10000");
         return new BrokerFixture(
-                directory,
-                "authorizationEnabled=true",
-                "initAuthenticationUser={\"username\":\"root\",\"password\":\"hush-root\"}",
-                "messageDelayLevel=1s",
-                "transactionTimeOut=100",
-                "transactionCheckInterval=100",
-                "transactionCheckMax=10000");
+                directory, Stream.concat(settings, Stream.of(more)).toArray(String[]::new));
     }
 
     /** Creates the user and its topic. */
@@ -102,7 +105,7 @@ final class Tenant implements AutoCloseable {
                         ConnectionListener.NONE);
     }
 
-    private void allow(Rule... rules) {
+    void allow(Rule... rules) {
         String name = "user" + topic;
         asRoot(
                 RemotingCommand.request(

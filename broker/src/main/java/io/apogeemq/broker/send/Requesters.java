@@ -10,6 +10,8 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -34,10 +36,21 @@ final class Requesters {
     /** Notes a request, unless it has no user, or its sender only passes on the request of another client. */
     void asked(String clientId, String correlationId, String topic, Reply sender) {
         String user = sender.rights().user();
-        if (!user.isEmpty()
-                && producers.clientIdOf(sender.connection()).orElse(clientId).equals(clientId)) {
+        if (!user.isEmpty() && !passesOn(clientId, correlationId, sender)) {
             note(user, key(clientId, correlationId), topic);
         }
+    }
+
+    /** Before its first heartbeat, a sender passes a request on if it may have consumed that from another user. */
+    private boolean passesOn(String clientId, String correlationId, Reply sender) {
+        Optional<String> ownId = producers.clientIdOf(sender.connection());
+        if (ownId.isPresent()) {
+            return !ownId.get().equals(clientId);
+        }
+        Rights rights = sender.rights();
+        Map<String, String> topicByUser = notesOf(clientId, correlationId);
+        topicByUser.remove(rights.user());
+        return topicByUser.values().stream().anyMatch(topic -> rights.mayUse(topic, Rights.SUB));
     }
 
     private synchronized void note(String user, UUID key, String topic) {
@@ -68,7 +81,12 @@ final class Requesters {
         if (topicByUser.size() > 1) {
             topicByUser.values().removeIf(topic -> !replier.mayUse(topic, Rights.SUB));
         }
-        return topicByUser.keySet().stream().filter(byUser::containsKey).map(byUser::get).toList();
+        // A heartbeat names no user if its code is in authenticationWhitelist.
+        return topicByUser.keySet().stream()
+                .map(user -> byUser.getOrDefault(user, byUser.get("")))
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
     }
 
     private synchronized Map<String, String> notesOf(String clientId, String correlationId) {
