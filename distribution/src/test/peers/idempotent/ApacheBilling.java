@@ -19,6 +19,7 @@ public final class ApacheBilling {
         MemoryIdStore recent = new MemoryIdStore(1000);
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(ids.group());
         consumer.setNamesrvAddr(arguments[0]);
+        consumer.setMqClientApiTimeout(30_000); // its first request loads Netty
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.subscribe(arguments[1], "*");
         MessageListenerConcurrently listener =

@@ -30,6 +30,7 @@ final class Scenario {
     private final Reader reader;
     private final Administrator administrator;
     private final List<Poppers> poppers;
+    private long expiredBelow; // queue offset
 
     private Scenario(Timeline time) {
         this.time = time;
@@ -118,6 +119,9 @@ final class Scenario {
         log.info("the faults are over");
         long healedAt = time.now();
         await(() -> outage(healedAt));
+        if (!poppers.isEmpty()) { // a store may be wiped next
+            expiredBelow = brokers.stream().mapToLong(operator::queueStart).max().orElseThrow();
+        }
         stale.ifPresent(this::recoverFrom);
         if (layout.isElected() && layout.isSyncFlush() && time.oneIn(4)) {
             hangDiskOfMaster();
@@ -137,8 +141,10 @@ final class Scenario {
         group.check(queue, promises.terms());
     }
 
+    /** Without what an earlier master has deleted: retention does not wait for leases. */
     private List<String> queueOfMaster() {
-        return operator.queue(promises.master(), operator.queueStart(promises.master()));
+        long first = Math.max(expiredBelow, operator.queueStart(promises.master()));
+        return operator.queue(promises.master(), first);
     }
 
     private void recoverFrom(StaleStores stale) {

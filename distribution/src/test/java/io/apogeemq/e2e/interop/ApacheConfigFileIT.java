@@ -28,7 +28,7 @@ class ApacheConfigFileIT {
         try (ServerProcess namesrv =
                 ServerProcess.namesrv(Install.shared(), FOLDER.resolve("namesrv"))) {
             Path file = writtenByApache(namesrv.address());
-            assertTrue(Files.readString(file).contains("enableLiteEventMode="));
+            assertTrue(Files.readString(file).contains("liteEventCheckInterval="));
 
             try (OsProcess broker = broker(file)) {
                 broker.awaitLine(line -> line.contains(" boot success. "), "that it has started");

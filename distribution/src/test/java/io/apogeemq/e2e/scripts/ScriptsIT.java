@@ -419,7 +419,8 @@ class ScriptsIT {
     void theArchiveStaysSmall() throws IOException {
         long bytes = Files.size(Path.of(System.getProperty("apogeemq.archive")));
 
-        assertTrue(bytes <= 50_000_000, bytes + " bytes");
+        // 17 MB of it are the client and the test kit in repository/.
+        assertTrue(bytes <= 60_000_000, bytes + " bytes");
     }
 
     @Test

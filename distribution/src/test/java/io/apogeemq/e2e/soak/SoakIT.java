@@ -48,8 +48,10 @@ class SoakIT {
     private static final int MOST_VIOLATIONS = 100;
 
     /** Threads of proxies, of server processes and of the JVM. */
+    // The last one is the JDK's single daemon for the timeouts of futures.
     private static final Pattern OF_THE_TEST =
-            Pattern.compile("^(proxy|output|process reaper|Attach Listener|awaitility)");
+            Pattern.compile(
+                    "^(proxy|output|process reaper|Attach Listener|awaitility|CompletableFutureDelayScheduler)");
 
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
     private final Events events = new Events();
