@@ -33,6 +33,12 @@
     <build>
         <plugins>
             <plugin>
+                <!-- It has nothing to format here, but 'mvn spotless:apply' visits every module. -->
+                <groupId>com.diffplug.spotless</groupId>
+                <artifactId>spotless-maven-plugin</artifactId>
+                <version>2.46.1</version>
+            </plugin>
+            <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-dependency-plugin</artifactId>
                 <version>3.8.1</version>

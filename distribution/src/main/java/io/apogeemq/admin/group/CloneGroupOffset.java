@@ -30,10 +30,7 @@ public final class CloneGroupOffset {
                                 OptionTexts.required(
                                         "s", "srcGroup", "the group whose offsets are copied"))
                         .addOption(
-                                OptionTexts.required(
-                                        "d",
-                                        "destGroup",
-                                        "the group that gets them"))
+                                OptionTexts.required("d", "destGroup", "the group that gets them"))
                         .addOption(OptionTexts.required("t", "topic", "name of the topic"))
                         .addOption(
                                 OptionTexts.value(
