@@ -143,7 +143,7 @@ final class RemoteSource implements Source {
     }
 
     private static RequestRefused refusal(String address, RemotingCommand answer) {
-        return answer.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED
+        return ResponseCode.isUnsupported(answer.code(), answer.remark())
                 ? new RequestRefused(
                         ResponseCode.INVALID_PARAMETER,
                         "broker '"

@@ -2,6 +2,7 @@ package io.apogeemq.broker.replication;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -33,7 +34,10 @@ final class BrokerCalls {
      */
     RemotingCommand call(String address, RemotingCommand request) throws IOException {
         RemotingCommand response = await(address, request);
-        if (response.code() == ResponseCode.NO_PERMISSION) {
+        boolean isUnknownThere =
+                request.code() >= RequestCode.VERIFY_STORE // the first of our own requests
+                        && ResponseCode.isUnsupported(response.code(), response.remark());
+        if (response.code() == ResponseCode.NO_PERMISSION && !isUnknownThere) {
             String remark = response.remark();
             response.release();
             throw new IOException(

@@ -112,7 +112,7 @@ public final class GroupMembers {
                         RemotingCommand.request(
                                 RequestCode.GET_BROKER_CLUSTER_INFO, CommandHeader.EMPTY));
         try {
-            if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+            if (ResponseCode.isUnsupported(response.code(), response.remark())) {
                 return Map.of(); // asking again can't help
             }
             if (response.code() != ResponseCode.SUCCESS) {

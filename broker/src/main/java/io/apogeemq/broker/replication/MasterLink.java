@@ -102,7 +102,7 @@ final class MasterLink implements AutoCloseable {
                         RemotingCommand.request(
                                 RequestCode.ATTACH_REPLICA, header, Marks.write(marks)));
         try {
-            isMasterOurs = response.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
+            isMasterOurs = !ResponseCode.isUnsupported(response.code(), response.remark());
             if (!isMasterOurs) {
                 return new PeerMaster(calls, master.address(), end).compare(marks, isAtEnd);
             }

@@ -98,7 +98,7 @@ final class StateTransfer {
             RemotingCommand response =
                     calls.call(master, RemotingCommand.request(RequestCode.FETCH_STATE, next));
             try {
-                if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+                if (ResponseCode.isUnsupported(response.code(), response.remark())) {
                     return Optional.empty();
                 }
                 byte[] part = response.bodyBytes();

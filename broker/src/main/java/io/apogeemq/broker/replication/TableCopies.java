@@ -234,7 +234,7 @@ public final class TableCopies implements AutoCloseable {
                         RequestCode.COPY_TABLES, CommandHeader.EMPTY, known.toJson());
         RemotingCommand response = calls.call(master, request);
         try {
-            if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+            if (ResponseCode.isUnsupported(response.code(), response.remark())) {
                 PeerTables peer = new PeerTables(calls);
                 // First: the deliveries that it counts lie below the log end of the tables.
                 Optional<byte[]> timerProgress = peer.timerProgress(master);

@@ -51,7 +51,7 @@ public final class BrokerRefusedException extends ClientException {
 
     /** Whether the server lacks this request: it is RocketMQ's, or of an earlier release. */
     public boolean isUnsupported() {
-        return code == ResponseCode.REQUEST_CODE_NOT_SUPPORTED;
+        return ResponseCode.isUnsupported(code, remark);
     }
 
     /** The server's text; may be empty. */

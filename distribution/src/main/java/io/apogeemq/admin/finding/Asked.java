@@ -80,7 +80,7 @@ public final class Asked<T> {
     /** Whether access control has refused a request, or caused a failure. RocketMQ 4 tells that only in words. */
     public static boolean isDenial(Throwable failure) {
         if (failure instanceof BrokerRefusedException refusal) {
-            return refusal.code() == ResponseCode.NO_PERMISSION
+            return (refusal.code() == ResponseCode.NO_PERMISSION && !refusal.isUnsupported())
                     || refusal.getMessage().contains("AclException");
         }
         return failure.getCause() != null && isDenial(failure.getCause());

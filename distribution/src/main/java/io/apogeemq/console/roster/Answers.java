@@ -35,6 +35,7 @@ public record Answers<T>(List<T> values, Map<String, MqException> failures, List
     private static String reason(MqException failure) {
         return failure instanceof BrokerRefusedException refused
                         && refused.code() == ResponseCode.NO_PERMISSION
+                        && !refused.isUnsupported()
                 ? refused.remark()
                 : failure.getMessage();
     }

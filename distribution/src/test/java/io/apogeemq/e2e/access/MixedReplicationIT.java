@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendStatus;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.ApacheBroker;
@@ -72,7 +73,12 @@ class MixedReplicationIT {
         return new ApacheBroker(
                         directory.resolve("apache"),
                         cluster.nameServers(),
-                        Settings.APACHE_USERS.and(role).values())
+                        Settings.APACHE_USERS
+                                .and(role)
+                                // Else its master acknowledges without a slave.
+                                .with("totalReplicas", "2")
+                                .with("inSyncReplicas", "2")
+                                .values())
                 .start();
     }
 
@@ -86,10 +92,16 @@ class MixedReplicationIT {
             Producer producer = clients.producer(it -> it.credentials(ADMIN));
             Deadline.await(
                     Duration.ofMillis(200),
-                    () ->
-                            producer.send(OurClients.message("Orders", 0)).status()
-                                    == SendStatus.SEND_OK,
+                    () -> isAcknowledged(producer),
                     () -> "no slave follows " + master);
+        }
+    }
+
+    private static boolean isAcknowledged(Producer producer) {
+        try {
+            return producer.send(OurClients.message("Orders", 0)).status() == SendStatus.SEND_OK;
+        } catch (MqException e) { // Apache's master refuses sends until it has a slave
+            return false;
         }
     }
 }

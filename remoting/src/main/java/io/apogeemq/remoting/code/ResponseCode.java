@@ -221,6 +221,15 @@ public final class ResponseCode {
         return name == null ? Integer.toString(code) : name;
     }
 
+    /**
+     * Whether a response says that the server lacks the request. With access control, RocketMQ 5.5.1 refuses a
+     * request that it does not know, after it has verified the signature.
+     */
+    public static boolean isUnsupported(int code, String remark) {
+        return code == REQUEST_CODE_NOT_SUPPORTED
+                || (code == NO_PERMISSION && remark.startsWith("authorization context is empty"));
+    }
+
     /** All known codes with their names. */
     public static Map<Integer, String> names() {
         return NAMES;
