@@ -4,6 +4,7 @@ import static io.apogeemq.gateway.Stubs.assertCode;
 import static io.apogeemq.gateway.Stubs.message;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import apache.rocketmq.v2.Code;
@@ -131,6 +132,28 @@ class UnconfirmedSendsTest {
                 "Flushed",
                 Set.of(Code.MASTER_PERSISTENCE_TIMEOUT),
                 cluster.servers.disk("b").stallLog(false));
+    }
+
+    @Test
+    void theSlaveThatIsBehindIsNotAskedAboutTopics() {
+        startSlave();
+        CompletableFuture<Void> stall = cluster.servers.disk("slave").stallLog(true);
+        var creation = Stubs.meanwhile(() -> cluster.topic("New", 1, a));
+        try {
+            Deadline.await(
+                    () -> cluster.admin.topics().findRoute("New").isPresent(), () -> "no route");
+            var hurried = client.call().withDeadlineAfter(Duration.ofSeconds(3));
+            assertNotEquals(
+                    Code.OK,
+                    hurried.sendMessage(Stubs.request(message("Probe", "x")))
+                            .getStatus()
+                            .getCode());
+
+            assertCode(Code.OK, client.route("New").getStatus());
+        } finally {
+            stall.complete(null);
+        }
+        Stubs.soon(creation);
     }
 
     /** The master is set to wait far longer than the client does. */

@@ -169,11 +169,6 @@ public final class Call {
                         });
     }
 
-    /** Lets requests that have a choice go to other brokers for a while. */
-    public void avoid(Target target) {
-        routes().suspect(target.address());
-    }
-
     /** The address of the broker in this process. */
     public String home() {
         return peer.cluster().home();

@@ -171,7 +171,7 @@ public final class Sends {
         Optional<Stored> earlier = unconfirmed.find(call.client(), topic, first.id());
         Destination usual =
                 first.group().isEmpty()
-                        ? Destination.anyQueue(call.client().nextTurn())
+                        ? unconfirmed.avoiding(Destination.anyQueue(call.client().nextTurn()))
                         : Destination.queueOf(first.group());
         return call.forward(
                 topic,
@@ -190,7 +190,6 @@ public final class Sends {
                     if (isUnconfirmed(answer)) {
                         String ids = SendMessageResponseHeader.read(answer.fields()).msgId();
                         unconfirmed.add(call.client(), topic, first.id(), new Stored(target, ids));
-                        call.avoid(target); // new messages can be safe at another master
                     } else if (earlier.isPresent() && answer.code() == ResponseCode.SUCCESS) {
                         unconfirmed.remove(call.client(), topic, first.id());
                     }

@@ -3,6 +3,7 @@ package io.apogeemq.grpc.send;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.apogeemq.grpc.call.Client;
+import io.apogeemq.grpc.cluster.Destination;
 import io.apogeemq.grpc.cluster.Target;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,6 +18,7 @@ final class UnconfirmedSends {
     private static final int MAX_BYTES = 8 * 1024 * 1024;
     private static final int BYTES_OF_AN_ENTRY = 256;
     private static final Duration MEMORY = Duration.ofMinutes(5);
+    private static final Duration AVOIDANCE = Duration.ofSeconds(5);
 
     /** @param offsetIds of its messages, as the master has answered them */
     record Stored(Target target, String offsetIds) {}
@@ -29,6 +31,10 @@ final class UnconfirmedSends {
                     .weigher(UnconfirmedSends::bytes)
                     .expireAfterWrite(MEMORY)
                     .build();
+
+    /** The masters of the latest of these sends, by address. They still answer all other requests. */
+    private final Cache<String, Boolean> masters =
+            CacheBuilder.newBuilder().expireAfterWrite(AVOIDANCE).build();
 
     private static int bytes(Key key, Stored stored) {
         return BYTES_OF_AN_ENTRY
@@ -47,6 +53,15 @@ final class UnconfirmedSends {
 
     void add(Client client, String topic, String messageId, Stored stored) {
         sends.put(new Key(client.id(), topic, messageId), stored);
+        masters.put(stored.target().address(), true);
+    }
+
+    /** Lets a new message go to another master, where it can be safe. */
+    Destination avoiding(Destination usual) {
+        return masters.size() == 0
+                ? usual
+                : (route, isSuspect) ->
+                        usual.in(route, isSuspect.or(it -> masters.getIfPresent(it) != null));
     }
 
     void remove(Client client, String topic, String messageId) {
