@@ -1,11 +1,10 @@
 package io.apogeemq.broker;
 
 import io.apogeemq.broker.access.AccessFeature;
+import io.apogeemq.broker.access.GuardFeature;
 import io.apogeemq.broker.access.UserSources;
-import io.apogeemq.broker.admin.BrokerAdminFeature;
-import io.apogeemq.broker.admin.GroupAdminFeature;
-import io.apogeemq.broker.admin.GuardFeature;
-import io.apogeemq.broker.admin.RoleChange;
+import io.apogeemq.broker.ack.AckPolicy;
+import io.apogeemq.broker.ack.ChangeAcks;
 import io.apogeemq.broker.backup.BackupFeature;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.config.RetentionKeys;
@@ -25,11 +24,14 @@ import io.apogeemq.broker.inspect.InspectFeature;
 import io.apogeemq.broker.lag.LagFeature;
 import io.apogeemq.broker.lock.LockFeature;
 import io.apogeemq.broker.metrics.MetricsFeature;
+import io.apogeemq.broker.metrics.StatusFeature;
 import io.apogeemq.broker.offset.ElderGroupsFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.pull.PullFeature;
 import io.apogeemq.broker.query.QueryFeature;
+import io.apogeemq.broker.reconfigure.ReconfigureFeature;
+import io.apogeemq.broker.reconfigure.RoleChange;
 import io.apogeemq.broker.registration.NamesrvRegistration;
 import io.apogeemq.broker.registration.RegistrationFeature;
 import io.apogeemq.broker.replication.FollowerFeature;
@@ -38,13 +40,12 @@ import io.apogeemq.broker.replication.Replication;
 import io.apogeemq.broker.replication.ReplicationFeature;
 import io.apogeemq.broker.replication.StoreChanges;
 import io.apogeemq.broker.retry.RetryFeature;
-import io.apogeemq.broker.send.AckPolicy;
-import io.apogeemq.broker.send.ChangeAcks;
 import io.apogeemq.broker.send.SendFeature;
 import io.apogeemq.broker.send.SendFeature.Needs;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.stats.StatsFeature;
+import io.apogeemq.broker.storage.StorageFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.broker.transaction.TransactionFeature;
 import io.apogeemq.common.config.ConfigValues;
@@ -218,10 +219,11 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             new GuardFeature(host, config.bindAddress());
             new FailoverFeature(host, election);
             new BackupFeature(host, follower.tables());
-            new BrokerAdminFeature(host, topics, stats, delays, follower, roles);
+            new StorageFeature(host);
+            new ReconfigureFeature(host, follower, roles);
+            new StatusFeature(host, topics, stats, delays, follower);
             var lag = new LagFeature(host, topics, groups, offsets, stats, delays, pops);
             new InspectFeature(host, topics, groups, offsets, stats, flow, pops, lag);
-            new GroupAdminFeature(host, state, topics, groups, offsets, pulls, pops, stats);
 
             // Clients come last and leave first. Nothing below declares a request.
             ports = new ClientPorts(host, config.bindAddress(), before.map(it -> it.ports));

@@ -2,10 +2,10 @@ package io.apogeemq.broker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.broker.ack.AckPolicy;
+import io.apogeemq.broker.ack.Replicas;
 import io.apogeemq.broker.group.QueueLocks;
 import io.apogeemq.broker.lock.LockJournal;
-import io.apogeemq.broker.send.AckPolicy;
-import io.apogeemq.broker.send.Replicas;
 import io.apogeemq.broker.send.SendConfig;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.OffsetWatermark;
@@ -61,7 +61,8 @@ class DegradedLocksTest {
         SendConfig config = BrokerFixture.config(directory, "syncFlushTimeout=20").send();
         AckPolicy policy =
                 new AckPolicy(
-                        config,
+                        config.waitsForFlush(),
+                        config.ackTimeout(),
                         confirmed,
                         new Members(areEnough, mayBeReplaced),
                         timer,

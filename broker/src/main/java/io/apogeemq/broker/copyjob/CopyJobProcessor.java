@@ -11,9 +11,9 @@ import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.START;
 import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.STATUS;
 import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.STOP;
 
-import io.apogeemq.broker.copyrun.CopyEngine;
-import io.apogeemq.broker.copyrun.Job;
-import io.apogeemq.broker.copyrun.JobSpec;
+import io.apogeemq.broker.copyjob.run.CopyEngine;
+import io.apogeemq.broker.copyjob.run.Job;
+import io.apogeemq.broker.copyjob.run.JobSpec;
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;

@@ -1,6 +1,6 @@
 package io.apogeemq.broker.copyjob;
 
-import io.apogeemq.broker.redrive.Redrives;
+import io.apogeemq.broker.copyjob.redrive.Redrives;
 import io.apogeemq.broker.topic.SystemTopics;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.ResponseCode;

@@ -3,9 +3,9 @@ package io.apogeemq.broker.copyjob;
 import static io.apogeemq.broker.copyjob.CopyRules.invalid;
 import static io.apogeemq.common.access.Action.UPDATE;
 
-import io.apogeemq.broker.copyrun.CopyEngine;
-import io.apogeemq.broker.copyrun.Job;
-import io.apogeemq.broker.copyrun.JobProgress;
+import io.apogeemq.broker.copyjob.run.CopyEngine;
+import io.apogeemq.broker.copyjob.run.Job;
+import io.apogeemq.broker.copyjob.run.JobProgress;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.GroupReset;

@@ -1,7 +1,7 @@
 package io.apogeemq.broker.copyjob;
 
-import io.apogeemq.broker.copyrun.SourceBatch;
-import io.apogeemq.broker.copyrun.SourceQueues;
+import io.apogeemq.broker.copyjob.run.SourceBatch;
+import io.apogeemq.broker.copyjob.run.SourceQueues;
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;

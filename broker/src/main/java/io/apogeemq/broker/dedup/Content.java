@@ -1,6 +1,6 @@
 package io.apogeemq.broker.dedup;
 
-import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.PropertyScanner;

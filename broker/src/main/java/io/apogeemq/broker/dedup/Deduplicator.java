@@ -1,6 +1,6 @@
 package io.apogeemq.broker.dedup;
 
-import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.common.topic.TopicConfig;

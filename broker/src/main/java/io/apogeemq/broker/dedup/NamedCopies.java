@@ -1,6 +1,6 @@
 package io.apogeemq.broker.dedup;
 
-import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.topic.TopicConfig;

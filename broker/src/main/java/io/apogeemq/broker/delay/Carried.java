@@ -1,7 +1,7 @@
 package io.apogeemq.broker.delay;
 
-import io.apogeemq.broker.copy.Copy;
-import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.redelivery.Copy;
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageReads;

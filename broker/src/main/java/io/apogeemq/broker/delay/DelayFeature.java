@@ -10,8 +10,8 @@ import static io.apogeemq.remoting.code.RequestCode.GET_TIMER_CHECK_POINT;
 import static io.apogeemq.remoting.code.RequestCode.LIST_TIMERS;
 import static io.apogeemq.remoting.code.RequestCode.RECALL_MESSAGE;
 
+import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.broker.send.SendConfig;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.remoting.access.Permission;

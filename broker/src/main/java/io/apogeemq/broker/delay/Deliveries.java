@@ -1,8 +1,8 @@
 package io.apogeemq.broker.delay;
 
-import io.apogeemq.broker.copy.CopiedSources;
-import io.apogeemq.broker.copy.MessageCopier;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.redelivery.CopiedSources;
+import io.apogeemq.broker.redelivery.MessageCopier;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.topic.TopicName;

@@ -1,6 +1,6 @@
 package io.apogeemq.broker.delay;
 
-import io.apogeemq.broker.persist.JsonTable;
+import io.apogeemq.broker.state.JsonTable;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.remoting.protocol.DataVersion;

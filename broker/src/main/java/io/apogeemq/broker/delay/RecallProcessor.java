@@ -1,7 +1,7 @@
 package io.apogeemq.broker.delay;
 
+import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.config.BrokerIdentity;
-import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;

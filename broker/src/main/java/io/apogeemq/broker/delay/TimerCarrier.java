@@ -1,7 +1,7 @@
 package io.apogeemq.broker.delay;
 
-import io.apogeemq.broker.copy.MessageCopier;
-import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.redelivery.MessageCopier;
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.append.AppendReceipt;

@@ -1,9 +1,9 @@
 package io.apogeemq.broker.delay;
 
-import io.apogeemq.broker.copy.CopiedSources;
-import io.apogeemq.broker.copy.Copy;
-import io.apogeemq.broker.copy.MessageCopier;
-import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.redelivery.CopiedSources;
+import io.apogeemq.broker.redelivery.Copy;
+import io.apogeemq.broker.redelivery.MessageCopier;
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;

@@ -1,31 +1,52 @@
 package io.apogeemq.broker.group;
 
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
+import static io.apogeemq.broker.feature.Roles.MASTER;
+import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.broker.feature.RunsOn.IO;
+import static io.apogeemq.common.access.Action.DELETE;
 import static io.apogeemq.common.access.Action.GET;
 import static io.apogeemq.common.access.Action.SUB;
+import static io.apogeemq.common.access.Action.UPDATE;
+import static io.apogeemq.common.access.ResourceType.GROUP;
 import static io.apogeemq.remoting.code.RequestCode.CHECK_CLIENT_CONFIG;
+import static io.apogeemq.remoting.code.RequestCode.CONSUME_MESSAGE_DIRECTLY;
+import static io.apogeemq.remoting.code.RequestCode.DELETE_SUBSCRIPTIONGROUP;
+import static io.apogeemq.remoting.code.RequestCode.GET_ALL_PRODUCER_INFO;
+import static io.apogeemq.remoting.code.RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG;
+import static io.apogeemq.remoting.code.RequestCode.GET_CONSUMER_CONNECTION_LIST;
 import static io.apogeemq.remoting.code.RequestCode.GET_CONSUMER_LIST_BY_GROUP;
+import static io.apogeemq.remoting.code.RequestCode.GET_CONSUMER_RUNNING_INFO;
+import static io.apogeemq.remoting.code.RequestCode.GET_PRODUCER_CONNECTION_LIST;
+import static io.apogeemq.remoting.code.RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.HEART_BEAT;
+import static io.apogeemq.remoting.code.RequestCode.INVOKE_BROKER_TO_GET_CONSUMER_STATUS;
 import static io.apogeemq.remoting.code.RequestCode.QUERY_ASSIGNMENT;
 import static io.apogeemq.remoting.code.RequestCode.UNREGISTER_CLIENT;
+import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP;
+import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.filter.FilterTable;
+import io.apogeemq.broker.query.ViewMessageProcessor;
+import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.protocol.group.DeleteSubscriptionGroupRequestHeader;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentRequestBody;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** Groups of clients: their settings, connected members, filters and queue locks. */
@@ -52,6 +73,8 @@ public final class GroupFeature {
 
     private final Tables tables;
     private final HeartbeatProcessor clients;
+    private final List<BiFunction<String, Boolean, List<StateEntry>>> dependents =
+            new ArrayList<>();
 
     public GroupFeature(
             FeatureHost host,
@@ -109,6 +132,88 @@ public final class GroupFeature {
         host.every(EXPIRY_INTERVAL, "client-expiry", this::expire);
         host.onDisconnect(consumers()::connectionClosed);
         host.onDisconnect(producers()::connectionClosed);
+        serveSettings(
+                host,
+                new GroupAdmin(
+                        configs(), state.confirmations(), stats.counters(), this::deletedWith));
+        serveMembers(host, topics);
+    }
+
+    private static void serveSettings(FeatureHost host, GroupAdmin admin) {
+        host.serve(
+                UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,
+                admin::createOrUpdate,
+                GroupAdmin.CREATE_ONE,
+                ADMIN,
+                MASTER);
+        host.serve(
+                UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST,
+                admin::createOrUpdateAll,
+                GroupAdmin.CREATE_ALL,
+                ADMIN,
+                MASTER);
+        host.serve(
+                DELETE_SUBSCRIPTIONGROUP,
+                admin::delete,
+                Permission.group("groupName", DELETE),
+                ADMIN,
+                MASTER);
+        host.serve(
+                GET_SUBSCRIPTIONGROUP_CONFIG,
+                admin::show,
+                Permission.group("group", SUB, GET),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                GET_ALL_SUBSCRIPTIONGROUP_CONFIG,
+                admin::showAll,
+                Permission.listing(GROUP).orServer(),
+                ADMIN,
+                ANY_ROLE);
+    }
+
+    private void serveMembers(FeatureHost host, TopicFeature topics) {
+        var clients = new ConnectionAdmin(consumers(), producers());
+        host.serve(
+                GET_CONSUMER_CONNECTION_LIST,
+                clients::consumers,
+                Permission.group("consumerGroup", SUB, GET),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                GET_PRODUCER_CONNECTION_LIST,
+                clients::producers,
+                Permission.cluster(GET),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                GET_ALL_PRODUCER_INFO,
+                clients::allProducers,
+                Permission.cluster(GET),
+                ADMIN,
+                ANY_ROLE);
+
+        var relay =
+                new ClientRelay(
+                        consumers(), configs(), topics.configs(), host.store(), host.identity());
+        host.serve(
+                GET_CONSUMER_RUNNING_INFO,
+                relay::runningInfo,
+                Permission.group("consumerGroup", SUB, GET),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                CONSUME_MESSAGE_DIRECTLY,
+                relay::consumeDirectly,
+                Permission.group("consumerGroup", UPDATE).and(ViewMessageProcessor.PERMISSION),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                INVOKE_BROKER_TO_GET_CONSUMER_STATUS,
+                relay::offsetsOfMembers,
+                Permission.group("group", SUB, GET),
+                ADMIN,
+                ANY_ROLE);
     }
 
     private static Tables open(FeatureHost host, StateJournal journal, TopicFeature topics) {
@@ -132,6 +237,17 @@ public final class GroupFeature {
     /** Sets who is told the group and connection of a consumer that says it leaves. Must not block. */
     public void onConsumerLeft(BiConsumer<String, Connection> listener) {
         clients.onLeft(listener);
+    }
+
+    /** Declares the entries that delete what a feature has for a group. Gets the group, and whether its offsets go too. */
+    public void deleteWithGroup(BiFunction<String, Boolean, List<StateEntry>> entries) {
+        dependents.add(entries);
+    }
+
+    private List<StateEntry> deletedWith(DeleteSubscriptionGroupRequestHeader asked) {
+        return dependents.stream()
+                .flatMap(it -> it.apply(asked.groupName(), asked.cleanOffset()).stream())
+                .toList();
     }
 
     public GroupConfigs configs() {

@@ -1,8 +1,8 @@
 package io.apogeemq.broker.growth;
 
-import io.apogeemq.broker.copy.SourceRecord;
 import io.apogeemq.broker.delay.Deliveries;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.common.message.PropertyKeys;

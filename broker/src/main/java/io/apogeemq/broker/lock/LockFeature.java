@@ -5,13 +5,13 @@ import static io.apogeemq.broker.feature.RunsOn.IO;
 import static io.apogeemq.remoting.code.RequestCode.LOCK_BATCH_MQ;
 import static io.apogeemq.remoting.code.RequestCode.UNLOCK_BATCH_MQ;
 
+import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.group.LockKeeper;
 import io.apogeemq.broker.group.QueueLockProcessor;
 import io.apogeemq.broker.group.QueueLocks;
-import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.broker.topic.TopicFeature;
 import java.util.function.Supplier;
 

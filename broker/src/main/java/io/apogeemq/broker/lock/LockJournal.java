@@ -1,8 +1,8 @@
 package io.apogeemq.broker.lock;
 
+import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.group.LockKeeper;
 import io.apogeemq.broker.group.QueueLocks;
-import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.RecordDecoder;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.ConsumerGroups;
-import io.apogeemq.broker.persist.JsonTable;
+import io.apogeemq.broker.state.JsonTable;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.error.MqException;

@@ -1,16 +1,27 @@
 package io.apogeemq.broker.offset;
 
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
+import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.broker.feature.RunsOn.IO;
 import static io.apogeemq.common.access.Action.GET;
 import static io.apogeemq.common.access.Action.PUB;
 import static io.apogeemq.common.access.Action.SUB;
+import static io.apogeemq.common.access.Action.UPDATE;
+import static io.apogeemq.remoting.code.RequestCode.CLONE_GROUP_OFFSET;
 import static io.apogeemq.remoting.code.RequestCode.FORWARD_COMMITS;
 import static io.apogeemq.remoting.code.RequestCode.GET_EARLIEST_MSG_STORETIME;
 import static io.apogeemq.remoting.code.RequestCode.GET_MAX_OFFSET;
 import static io.apogeemq.remoting.code.RequestCode.GET_MIN_OFFSET;
+import static io.apogeemq.remoting.code.RequestCode.INVOKE_BROKER_TO_RESET_OFFSET;
+import static io.apogeemq.remoting.code.RequestCode.PREVIEW_CLONE_OFFSET;
+import static io.apogeemq.remoting.code.RequestCode.PREVIEW_RESET_OFFSET;
 import static io.apogeemq.remoting.code.RequestCode.QUERY_CONSUMER_OFFSET;
+import static io.apogeemq.remoting.code.RequestCode.QUERY_CONSUME_QUEUE;
+import static io.apogeemq.remoting.code.RequestCode.QUERY_CONSUME_TIME_SPAN;
+import static io.apogeemq.remoting.code.RequestCode.QUERY_SUBSCRIPTION_BY_CONSUMER;
+import static io.apogeemq.remoting.code.RequestCode.QUERY_TOPICS_BY_CONSUMER;
+import static io.apogeemq.remoting.code.RequestCode.QUERY_TOPIC_CONSUME_BY_WHO;
 import static io.apogeemq.remoting.code.RequestCode.SEARCH_OFFSET_BY_TIMESTAMP;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_CONSUMER_OFFSET;
 
@@ -32,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /** How far each group has consumed. */
 public final class OffsetFeature {
@@ -42,6 +54,7 @@ public final class OffsetFeature {
     private final LogTruncation truncation;
     private final ClientOffsets clients;
     private final ConsumerGroups consumers;
+    private BiConsumer<String, String> afterReset; // set before the ports open
 
     /** Call before anything is appended: offsets are compared with the ends of the queues. */
     public OffsetFeature(
@@ -119,6 +132,88 @@ public final class OffsetFeature {
                 Permission.topic(PUB, SUB, GET),
                 ADMIN,
                 ANY_ROLE);
+        groups.deleteWithGroup(
+                (group, withOffsets) ->
+                        withOffsets ? List.of(OffsetRow.removalOfGroup(group)) : List.of());
+        serveProgress(host, topics);
+        serveResets(host, state, topics, groups);
+    }
+
+    private void serveProgress(FeatureHost host, TopicFeature topics) {
+        var progress = new ProgressAdmin(consumers, committed, host.identity());
+        host.serve(
+                QUERY_TOPIC_CONSUME_BY_WHO,
+                progress::groupsOfTopic,
+                Permission.topic(SUB, GET),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                QUERY_TOPICS_BY_CONSUMER,
+                progress::topicsOfGroup,
+                Permission.group("group", SUB, GET),
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                QUERY_SUBSCRIPTION_BY_CONSUMER,
+                progress::subscription,
+                Permission.group("group", SUB, GET),
+                ADMIN,
+                ANY_ROLE);
+
+        var queues =
+                new QueueAdmin(
+                        topics.configs(),
+                        consumers,
+                        committed,
+                        host.store(),
+                        host.identity().brokerName(),
+                        host.clock());
+        host.serve(
+                QUERY_CONSUME_TIME_SPAN, queues::timeSpans, progressOf("group"), ADMIN, ANY_ROLE);
+        host.serve(
+                QUERY_CONSUME_QUEUE, queues::entries, Permission.topic(SUB, GET), ADMIN, ANY_ROLE);
+    }
+
+    private void serveResets(
+            FeatureHost host, StateFeature state, TopicFeature topics, GroupFeature groups) {
+        var reset =
+                new OffsetReset(
+                        committed,
+                        state.journal(),
+                        state.confirmations(),
+                        groups.configs(),
+                        topics.configs(),
+                        host.store(),
+                        host.identity().brokerName(),
+                        consumers,
+                        (group, topic) -> afterReset.accept(group, topic));
+        host.serve(
+                INVOKE_BROKER_TO_RESET_OFFSET,
+                reset::reset,
+                Permission.group("group", UPDATE).and(Permission.topic(SUB, GET, UPDATE)),
+                ADMIN,
+                MASTER);
+        host.serve(PREVIEW_RESET_OFFSET, reset::previewReset, progressOf("group"), ADMIN, MASTER);
+        host.serve(
+                CLONE_GROUP_OFFSET,
+                reset::cloneGroup,
+                Permission.group("destGroup", UPDATE)
+                        .and(Permission.group("srcGroup", SUB, GET))
+                        .describedAs(
+                                "Update on the target group, and Sub or Get on the source group"),
+                ADMIN,
+                MASTER);
+        host.serve(
+                PREVIEW_CLONE_OFFSET,
+                reset::previewClone,
+                Permission.group("srcGroup", SUB, GET),
+                ADMIN,
+                MASTER);
+    }
+
+    /** Sets who ends the waiting pulls of a group in a topic, when its offsets there were reset. */
+    public void afterReset(BiConsumer<String, String> wakePulls) {
+        afterReset = wakePulls;
     }
 
     public ConsumerOffsets committed() {

@@ -1,6 +1,6 @@
 package io.apogeemq.broker.offset;
 
-import io.apogeemq.broker.persist.JsonTable;
+import io.apogeemq.broker.state.JsonTable;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.state.StateTable;

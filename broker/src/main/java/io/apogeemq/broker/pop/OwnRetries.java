@@ -1,6 +1,6 @@
 package io.apogeemq.broker.pop;
 
-import io.apogeemq.broker.copy.PopRetries;
+import io.apogeemq.broker.redelivery.PopRetries;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.PropertyFilter;

@@ -15,6 +15,7 @@ import static io.apogeemq.remoting.code.RequestCode.POLLING_INFO;
 import static io.apogeemq.remoting.code.RequestCode.POP_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.SET_MESSAGE_REQUEST_MODE;
 
+import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.flow.FlowFeature;
@@ -26,7 +27,6 @@ import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.pull.PullFeature;
-import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.broker.send.SendFeature;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
@@ -157,6 +157,7 @@ public final class PopFeature {
         clock = host.clock();
         serving = host.onMaster(() -> lead(host, needs));
         needs.stats.addStatusRows(this::statusRows);
+        needs.groups.deleteWithGroup(this::entriesForDeletedGroup);
 
         var receipts = new ReceiptProcessor(popped, topics, host.store(), clock);
         var setMode = new ModeProcessor(needs.state, topics, needs.groups, popped, table);
@@ -295,7 +296,7 @@ public final class PopFeature {
     }
 
     /** What goes with a deleted group: its modes, and with its offsets its retries. Its leases end within a second. */
-    public List<StateEntry> entriesForDeletedGroup(String group, boolean withOffsets) {
+    private List<StateEntry> entriesForDeletedGroup(String group, boolean withOffsets) {
         List<StateEntry> entries = new ArrayList<>(modes.entriesForDeletedGroup(group));
         if (withOffsets) {
             entries.addAll(topicFeature.entriesForDeleting(retries.of(group)));

@@ -1,8 +1,8 @@
 package io.apogeemq.broker.pop;
 
+import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.flow.GroupPace;
-import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;

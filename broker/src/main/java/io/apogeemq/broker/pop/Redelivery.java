@@ -2,12 +2,12 @@ package io.apogeemq.broker.pop;
 
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.config.PopKeys;
-import io.apogeemq.broker.copy.Copy;
-import io.apogeemq.broker.copy.MessageCopier;
-import io.apogeemq.broker.copy.SourceRecord;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.group.RetryRules;
+import io.apogeemq.broker.redelivery.Copy;
+import io.apogeemq.broker.redelivery.MessageCopier;
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.retry.Returns;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.topic.AutoCreate;

@@ -37,6 +37,7 @@ public final class PullFeature {
         topics.configs().addListener(longPolls);
         host.onDisconnect(longPolls::connectionClosed);
         flow.reads().onChange(longPolls::release);
+        offsets.afterReset(longPolls::wakeGroup);
 
         var tables =
                 new PullProcessor.Tables(

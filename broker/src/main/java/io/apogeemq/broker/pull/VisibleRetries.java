@@ -1,6 +1,6 @@
 package io.apogeemq.broker.pull;
 
-import io.apogeemq.broker.copy.PopRetries;
+import io.apogeemq.broker.redelivery.PopRetries;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.PropertyFilter;

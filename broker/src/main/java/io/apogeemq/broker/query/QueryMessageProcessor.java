@@ -2,8 +2,8 @@ package io.apogeemq.broker.query;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.broker.copy.PopRetries;
-import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.redelivery.PopRetries;
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.remoting.access.Permission;

@@ -18,7 +18,7 @@ import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Roles;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
-import io.apogeemq.broker.persist.JsonTable;
+import io.apogeemq.broker.state.JsonTable;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.remoting.access.Permission;

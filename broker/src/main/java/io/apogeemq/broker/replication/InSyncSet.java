@@ -1,8 +1,8 @@
 package io.apogeemq.broker.replication;
 
+import io.apogeemq.broker.ack.Replicas;
 import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.failover.Slaves;
-import io.apogeemq.broker.send.Replicas;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.replica.HaStatus;

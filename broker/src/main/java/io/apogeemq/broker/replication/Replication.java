@@ -1,10 +1,10 @@
 package io.apogeemq.broker.replication;
 
+import io.apogeemq.broker.ack.Replicas;
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.Slaves;
-import io.apogeemq.broker.send.Replicas;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.code.ResponseCode;

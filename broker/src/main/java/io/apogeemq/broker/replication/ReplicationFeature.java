@@ -4,12 +4,12 @@ import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.remoting.code.RequestCode.ATTACH_REPLICA;
 
+import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.failover.Election;
 import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.broker.send.SendConfig;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.store.MessageStore;
@@ -90,7 +90,8 @@ public final class ReplicationFeature {
 
     private AckPolicy newAcks(SendConfig config) {
         return new AckPolicy(
-                config,
+                config.waitsForFlush(),
+                config.ackTimeout(),
                 host.store().confirmed(),
                 replicas.replicas(),
                 host.scheduler(),
@@ -98,7 +99,7 @@ public final class ReplicationFeature {
     }
 
     private void change(Config config) {
-        acks.ifPresent(it -> it.change(config.send));
+        acks.ifPresent(it -> it.change(config.send.ackTimeout()));
         replicas.change(config.replication);
         members.change(config.identity, config.nameServers);
     }

@@ -3,7 +3,7 @@ package io.apogeemq.broker.replication;
 import io.apogeemq.broker.delay.TimerProgress;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.offset.OffsetTable;
-import io.apogeemq.broker.persist.JsonTable;
+import io.apogeemq.broker.state.JsonTable;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;

@@ -4,11 +4,11 @@ import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.IO;
 import static io.apogeemq.remoting.code.RequestCode.CONSUMER_SEND_MSG_BACK;
 
+import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
-import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.broker.send.SendFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;

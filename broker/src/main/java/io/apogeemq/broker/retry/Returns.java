@@ -1,7 +1,7 @@
 package io.apogeemq.broker.retry;
 
-import io.apogeemq.broker.copy.Copy;
-import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.redelivery.Copy;
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.PropertyKeys;

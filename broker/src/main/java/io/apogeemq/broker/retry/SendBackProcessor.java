@@ -2,16 +2,16 @@ package io.apogeemq.broker.retry;
 
 import static io.apogeemq.common.access.Action.SUB;
 
+import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.config.LiveConfig;
-import io.apogeemq.broker.copy.Copy;
-import io.apogeemq.broker.copy.MessageCopier;
-import io.apogeemq.broker.copy.PopRetries;
-import io.apogeemq.broker.copy.SourceRecord;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.RetryRules;
 import io.apogeemq.broker.offset.ConsumerOffsets;
-import io.apogeemq.broker.send.AckPolicy;
+import io.apogeemq.broker.redelivery.Copy;
+import io.apogeemq.broker.redelivery.MessageCopier;
+import io.apogeemq.broker.redelivery.PopRetries;
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;

@@ -1,6 +1,6 @@
 package io.apogeemq.broker.send;
 
-import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.redelivery.SourceRecord;
 
 /**
  * The transactions that wait for their end.

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.send;
 
+import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.dedup.FirstCopy;
 import io.apogeemq.broker.dedup.SortedBatch;
 import io.apogeemq.remoting.protocol.send.DedupFields;

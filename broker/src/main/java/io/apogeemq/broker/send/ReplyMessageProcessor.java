@@ -2,6 +2,7 @@ package io.apogeemq.broker.send;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.MessageProperties;

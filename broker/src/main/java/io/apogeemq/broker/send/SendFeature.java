@@ -8,6 +8,7 @@ import static io.apogeemq.remoting.code.RequestCode.SEND_MESSAGE_V2;
 import static io.apogeemq.remoting.code.RequestCode.SEND_REPLY_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.SEND_REPLY_MESSAGE_V2;
 
+import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.dedup.Deduplicator;
 import io.apogeemq.broker.dedup.NamedCopies;

@@ -2,6 +2,7 @@ package io.apogeemq.broker.send;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;

@@ -1,6 +1,5 @@
 package io.apogeemq.broker.state;
 
-import io.apogeemq.broker.persist.JsonTable;
 import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.store.MessageStore;

@@ -1,6 +1,5 @@
 package io.apogeemq.broker.state;
 
-import io.apogeemq.broker.persist.JsonTable;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;

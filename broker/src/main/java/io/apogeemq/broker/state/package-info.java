@@ -1,6 +1,7 @@
 /**
  * The broker's tables travel in its log. A feature implements {@link io.apogeemq.broker.state.StateTable} and changes it
  * through {@link io.apogeemq.broker.state.StateJournal}, which takes care of files, crashes and replicas.
+ * {@link io.apogeemq.broker.state.JsonTable} is one file of {@code config/}, with or without the journal.
  *
  * <p>Threads: the admin executor changes tables, {@code state} writes batches and files, {@code ha-tables} replays on a slave.
  */

@@ -1,9 +1,9 @@
 package io.apogeemq.broker.transaction;
 
-import io.apogeemq.broker.copy.Copy;
-import io.apogeemq.broker.copy.SourceRecord;
 import io.apogeemq.broker.group.ProducerGroups;
 import io.apogeemq.broker.group.ProducerMember;
+import io.apogeemq.broker.redelivery.Copy;
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Rights;

@@ -1,8 +1,8 @@
 package io.apogeemq.broker.transaction;
 
-import io.apogeemq.broker.copy.Copy;
-import io.apogeemq.broker.copy.SourceRecord;
-import io.apogeemq.broker.send.AckPolicy;
+import io.apogeemq.broker.ack.AckPolicy;
+import io.apogeemq.broker.redelivery.Copy;
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.message.PropertyKeys;

@@ -1,7 +1,7 @@
 package io.apogeemq.broker.transaction;
 
-import io.apogeemq.broker.copy.Copy;
-import io.apogeemq.broker.copy.MessageCopier;
+import io.apogeemq.broker.redelivery.Copy;
+import io.apogeemq.broker.redelivery.MessageCopier;
 import io.apogeemq.store.append.AppendReceipt;
 
 /**

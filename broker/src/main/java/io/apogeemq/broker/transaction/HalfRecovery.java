@@ -1,8 +1,8 @@
 package io.apogeemq.broker.transaction;
 
-import io.apogeemq.broker.copy.CopiedSources;
-import io.apogeemq.broker.copy.SourceRecord;
 import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.redelivery.CopiedSources;
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;

@@ -1,7 +1,7 @@
 package io.apogeemq.broker.transaction;
 
 import io.apogeemq.broker.config.LiveConfig;
-import io.apogeemq.broker.copy.SourceRecord;
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.send.OpenTransactions;
 import io.apogeemq.store.MessageStore;
 

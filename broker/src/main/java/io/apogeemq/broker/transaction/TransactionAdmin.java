@@ -1,9 +1,9 @@
 package io.apogeemq.broker.transaction;
 
-import io.apogeemq.broker.copy.Copy;
-import io.apogeemq.broker.copy.MessageCopier;
-import io.apogeemq.broker.copy.SourceRecord;
-import io.apogeemq.broker.send.AckPolicy;
+import io.apogeemq.broker.ack.AckPolicy;
+import io.apogeemq.broker.redelivery.Copy;
+import io.apogeemq.broker.redelivery.MessageCopier;
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;

@@ -1,8 +1,8 @@
 package io.apogeemq.broker.transaction;
 
-import io.apogeemq.broker.copy.Copy;
-import io.apogeemq.broker.copy.SourceRecord;
 import io.apogeemq.broker.delay.TimedWork;
+import io.apogeemq.broker.redelivery.Copy;
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;

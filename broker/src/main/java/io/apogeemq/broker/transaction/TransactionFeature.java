@@ -9,12 +9,12 @@ import static io.apogeemq.remoting.code.RequestCode.END_TRANSACTION;
 import static io.apogeemq.remoting.code.RequestCode.LIST_TRANSACTIONS;
 import static io.apogeemq.remoting.code.RequestCode.RESUME_CHECK_HALF_MESSAGE;
 
+import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.delay.Deliveries;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
-import io.apogeemq.broker.send.AckPolicy;
 import io.apogeemq.broker.send.OpenTransactions;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.remoting.access.Permission;

@@ -1,13 +1,13 @@
 package io.apogeemq.broker.transaction;
 
+import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.config.LiveConfig;
-import io.apogeemq.broker.copy.MessageCopier;
 import io.apogeemq.broker.delay.Deliveries;
 import io.apogeemq.broker.delay.TimerThread;
 import io.apogeemq.broker.group.ProducerGroups;
 import io.apogeemq.broker.offset.ConsumerOffsets;
-import io.apogeemq.broker.send.AckPolicy;
+import io.apogeemq.broker.redelivery.MessageCopier;
 import io.apogeemq.broker.send.OpenTransactions;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.common.concurrent.Clock;

@@ -1,7 +1,7 @@
 package io.apogeemq.broker.delay;
 
-import io.apogeemq.broker.copy.CopiedSources;
-import io.apogeemq.broker.copy.MessageCopier;
+import io.apogeemq.broker.redelivery.CopiedSources;
+import io.apogeemq.broker.redelivery.MessageCopier;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;

@@ -3,8 +3,8 @@ package io.apogeemq.broker.delay;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.broker.copy.CopiedSources;
-import io.apogeemq.broker.copy.MessageCopier;
+import io.apogeemq.broker.redelivery.CopiedSources;
+import io.apogeemq.broker.redelivery.MessageCopier;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;

@@ -4,6 +4,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.CodeReply;
+import io.apogeemq.broker.ack.AckPolicy;
+import io.apogeemq.broker.ack.Replicas;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.OffsetWatermark;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -39,12 +41,7 @@ class AckPolicyTest {
     }
 
     private AckPolicy policy(boolean waitsForFlush, Duration timeout, Replicas replicas) {
-        return new AckPolicy(
-                new SendConfig("R", true, 1000, waitsForFlush, timeout, 18, Duration.ofDays(3)),
-                flushed,
-                replicas,
-                timer,
-                Clock.SYSTEM);
+        return new AckPolicy(waitsForFlush, timeout, flushed, replicas, timer, Clock.SYSTEM);
     }
 
     private Reply reply() {

@@ -3,8 +3,8 @@ package io.apogeemq.broker.transaction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.broker.copy.MessageCopier;
 import io.apogeemq.broker.group.ProducerGroupsFixture;
+import io.apogeemq.broker.redelivery.MessageCopier;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.message.MessageProperties;

@@ -5,16 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.broker.ack.AckPolicy;
+import io.apogeemq.broker.ack.Replicas;
 import io.apogeemq.broker.config.LiveConfig;
-import io.apogeemq.broker.copy.MessageCopier;
-import io.apogeemq.broker.copy.SourceRecord;
 import io.apogeemq.broker.delay.DeliveryProgress;
 import io.apogeemq.broker.delay.TimerThread;
 import io.apogeemq.broker.group.ProducerGroupsFixture;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.OffsetTable;
-import io.apogeemq.broker.send.AckPolicy;
-import io.apogeemq.broker.send.Replicas;
+import io.apogeemq.broker.redelivery.MessageCopier;
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.state.JournalFixture;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.stats.BrokerStats;
@@ -182,7 +182,8 @@ class TransactionCrashTest {
                                     offsets,
                                     ProducerGroupsFixture.of(GROUP, producer, clock),
                                     new AckPolicy(
-                                            BROKER.send(),
+                                            BROKER.send().waitsForFlush(),
+                                            BROKER.send().ackTimeout(),
                                             store.flushed(),
                                             Replicas.NONE,
                                             SCHEDULER,

@@ -1,7 +1,10 @@
 package io.apogeemq.remoting.server;
 
 import io.apogeemq.remoting.access.Rights;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.transport.Connection;
 import java.util.concurrent.Executor;
 
@@ -12,6 +15,26 @@ import java.util.concurrent.Executor;
 public interface Reply {
     /** Sends the response, taking over its body. */
     void send(RemotingCommand response);
+
+    /** Sends a success without content. */
+    default void succeed() {
+        send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+    }
+
+    /** Sends a success with a header. */
+    default void succeed(CommandHeader header) {
+        send(RemotingCommand.response(ResponseCode.SUCCESS, null, header));
+    }
+
+    /** Sends a success with a header, which may be null, and a body. */
+    default void succeed(CommandHeader header, byte[] body) {
+        send(RemotingCommand.response(ResponseCode.SUCCESS, null, header, body));
+    }
+
+    /** Sends a success with a body. */
+    default void succeedWith(JsonBody body) {
+        succeed(null, body.toJson());
+    }
 
     /** Sends an error code and a text that says what is wrong and what to do. */
     default void fail(int responseCode, String remark) {

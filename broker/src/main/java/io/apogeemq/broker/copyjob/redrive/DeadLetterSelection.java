@@ -1,0 +1,134 @@
+package io.apogeemq.broker.copyjob.redrive;
+
+import io.apogeemq.broker.copyjob.run.Selection;
+import io.apogeemq.broker.redelivery.Copy;
+import io.apogeemq.broker.redelivery.SourceRecord;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
+import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.commitlog.RecordScanner;
+import io.apogeemq.store.file.MappedSlice;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+
+/** What a redrive copies: the dead letters that its filter selects, as if they had never failed. */
+public final class DeadLetterSelection implements Selection {
+    private static final byte[] FROM =
+            PropertyKeys.REDRIVEN_FROM.getBytes(StandardCharsets.US_ASCII);
+
+    private static final byte[] MESSAGE_ID =
+            PropertyKeys.REDRIVEN_MESSAGE_ID.getBytes(StandardCharsets.US_ASCII);
+
+    /** What is only true of a message while it is retried, or dead. */
+    private static final List<String> REMOVED =
+            List.of(
+                    PropertyKeys.DELAY,
+                    PropertyKeys.REAL_TOPIC,
+                    PropertyKeys.REAL_QUEUE_ID,
+                    PropertyKeys.RETRY_TOPIC,
+                    PropertyKeys.ORIGIN_MESSAGE_ID,
+                    PropertyKeys.RECONSUME_TIME,
+                    PropertyKeys.MAX_RECONSUME_TIMES,
+                    PropertyKeys.CONSUME_START_TIME,
+                    PropertyKeys.FIRST_POP_TIME,
+                    PropertyKeys.DLQ_ORIGIN_TOPIC,
+                    PropertyKeys.DLQ_ORIGIN_MESSAGE_ID);
+
+    private final RedriveOrder order;
+    private final String deadLetters;
+    private final MessageStore store;
+    private final RedriveTargets targets;
+
+    public DeadLetterSelection(RedriveOrder order, MessageStore store, RedriveTargets targets) {
+        this.order = order;
+        this.deadLetters = GroupName.deadLetterTopic(order.group());
+        this.store = store;
+        this.targets = targets;
+    }
+
+    @Override
+    public Choice choose(SourceRecord letter, long queueOffset) {
+        if (!isSelected(letter)) {
+            return NoCopy.NOT_SELECTED;
+        }
+        String target = target(letter);
+        String problem = targets.problem(target);
+        if (!problem.isEmpty()) {
+            return new Impossible(problem);
+        }
+        return order.dryRun() ? NoCopy.ONLY_COUNTED : new Copied(copy(letter, target));
+    }
+
+    /** The copies of earlier releases name the physical offset of their dead letter. */
+    @Override
+    public OptionalLong sourceOfUnmarked(RecordScanner copy) {
+        return isRedriven(copy)
+                ? read(copy.sourceOffset(), SourceRecord::queueOffset)
+                        .map(OptionalLong::of)
+                        .orElseGet(OptionalLong::empty)
+                : OptionalLong.empty();
+    }
+
+    private boolean isRedriven(RecordScanner copy) {
+        if (copy.propertiesBytes()
+                > MessageProperties.MAX_BYTES / 2) { // it may have had no room to say so
+            return read(copy.sourceOffset(), SourceRecord::topic).orElse("").equals(deadLetters)
+                    && read(copy.physicalOffset(), SourceRecord::reconsumeTimes).orElse(-1) == 0;
+        }
+        return copy.property(FROM).equals(deadLetters)
+                && copy.property(MESSAGE_ID)
+                        .endsWith(String.format("%016X", copy.sourceOffset())); // else its retry
+    }
+
+    private <T> Optional<T> read(long physicalOffset, Function<SourceRecord, T> field) {
+        try (MappedSlice slice = store.record(physicalOffset).orElse(null)) {
+            return Optional.ofNullable(slice).map(SourceRecord::of).map(field);
+        }
+    }
+
+    private boolean isSelected(SourceRecord letter) {
+        return order.filter()
+                .matches(letter.properties(), letter.offsetId(), letter.storeTimestamp());
+    }
+
+    private String target(SourceRecord letter) {
+        if (!order.dryRun() && order.target().equals(GroupName.retryTopic(order.group()))) {
+            return targets.retryTopic(
+                    order.group(),
+                    origin(letter),
+                    !letter.property(PropertyKeys.FIRST_POP_TIME).isEmpty());
+        }
+        return order.target().isEmpty() ? origin(letter) : order.target();
+    }
+
+    /** A dead letter that had no room for the name of its topic is a copy of a message there. */
+    private String origin(SourceRecord letter) {
+        String named = DeadLetterFilter.originTopic(letter.properties());
+        return named.isEmpty() && letter.isCopy()
+                ? read(letter.sourceOffset(), SourceRecord::topic).orElse("")
+                : targets.originalTopic(order.group(), named);
+    }
+
+    /** A copy that can go through all retries again. */
+    private Copy copy(SourceRecord letter, String target) {
+        Copy copy = Copy.of(letter, target, targets.queue(target, letter.queueOffset()));
+        for (String name : REMOVED) {
+            copy = copy.without(name);
+        }
+        String origin = TopicName.isRetry(target) ? origin(letter) : "";
+        if (!origin.isEmpty()) {
+            copy = copy.with(PropertyKeys.RETRY_TOPIC, origin); // the topic that consumers see
+        }
+        return copy.with(PropertyKeys.REDRIVEN_FROM, deadLetters)
+                .with(PropertyKeys.REDRIVEN_MESSAGE_ID, letter.offsetId())
+                .trimmedFully()
+                .withReconsumeTimes(0);
+    }
+}

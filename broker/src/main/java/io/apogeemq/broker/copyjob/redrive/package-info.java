@@ -1,0 +1,7 @@
+/**
+ * Sends dead letters again when an administrator asks for it. A redrive is a copy job ({@code broker.copyjob.run}) that selects dead
+ * letters, and skips what it can't send.
+ *
+ * <p>Door: {@link io.apogeemq.broker.copyjob.redrive.RedriveFeature}. Requests run on the admin executor.
+ */
+package io.apogeemq.broker.copyjob.redrive;

@@ -1,0 +1,150 @@
+package io.apogeemq.broker.copyjob.run;
+
+import io.apogeemq.broker.state.StateEntry;
+import io.apogeemq.broker.state.StateTable;
+import io.apogeemq.broker.topic.TopicDependent;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.store.MessageReads;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+
+/**
+ * The recorded copy jobs of a broker, by name. Each has two keys in the journal, so that an administrator and the running job
+ * never overwrite each other: {@code spec/NAME}, whose removal removes the job, and {@code progress/NAME}.
+ *
+ * <p>Threads: changed under the lock of the journal; any thread reads.
+ */
+public final class JobTable implements StateTable, TopicDependent {
+    private static final String NAME = "copyJobs";
+    private static final String SPEC = "spec/";
+    private static final String PROGRESS = "progress/";
+
+    private volatile Map<String, Job> jobs = new ConcurrentSkipListMap<>();
+
+    Optional<Job> find(String name) {
+        return Optional.ofNullable(jobs.get(name));
+    }
+
+    Collection<Job> all() {
+        return jobs.values();
+    }
+
+    /** Physical offset of the oldest record that a job needs: a source in this store, or a copy that is not counted yet. */
+    public long oldestNeeded(MessageReads store, String brokerName) {
+        long oldest = Long.MAX_VALUE;
+        for (Job job : all()) {
+            if (job.hasEnded() || job.isRedrive()) { // a slow redrive must not fill the disk
+                continue;
+            }
+            CopyOrder order = job.spec().order();
+            oldest = Math.min(oldest, job.progress().copiesFrom());
+            if (order.sourceBroker().equals(brokerName)) {
+                oldest =
+                        Math.min(
+                                oldest,
+                                SourceQueues.oldestOf(
+                                        store,
+                                        order.sourceTopic(),
+                                        job.progress().uncopied(order)));
+            }
+        }
+        return oldest;
+    }
+
+    static StateEntry entry(JobSpec spec) {
+        return new StateEntry(NAME, SPEC + spec.name(), spec.toJson());
+    }
+
+    static StateEntry entry(String name, JobProgress progress) {
+        return new StateEntry(NAME, PROGRESS + name, progress.toJson());
+    }
+
+    static StateEntry removal(Job job) {
+        return StateEntry.removal(NAME, SPEC + job.name());
+    }
+
+    @Override
+    public List<StateEntry> entriesFor(TopicConfig topic) {
+        return List.of();
+    }
+
+    /** An ended job goes with its copies, so that the same order can fill a new topic of that name. */
+    @Override
+    public List<StateEntry> entriesForDeleted(String topic) {
+        return all().stream()
+                .filter(
+                        job ->
+                                job.hasEnded()
+                                        && !job.isRedrive()
+                                        && job.spec().order().targetTopic().equals(topic))
+                .map(JobTable::removal)
+                .toList();
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public String fileName() {
+        return "copyJobs.json";
+    }
+
+    @Override
+    public void apply(List<StateEntry> entries, long endOffset) {
+        for (StateEntry entry : entries) {
+            String key = entry.key();
+            String name = key.substring(key.indexOf('/') + 1);
+            if (entry.isRemoval()) {
+                jobs.remove(name);
+            } else if (key.startsWith(SPEC)) {
+                JobSpec spec = JobSpec.read(WireJson.object(entry.value()));
+                Job old = jobs.get(name);
+                JobProgress progress =
+                        old == null
+                                ? JobProgress.initial(spec.order(), spec.logOffset())
+                                : old.progress();
+                jobs.put(name, new Job(spec, progress, ""));
+            } else if (key.startsWith(PROGRESS)) {
+                JobProgress progress = JobProgress.read(WireJson.object(entry.value()));
+                jobs.computeIfPresent(name, (same, old) -> new Job(old.spec(), progress, ""));
+            }
+        }
+    }
+
+    @Override
+    public Consumer<JsonOut> snapshot() {
+        List<JsonBody> rows = all().stream().map(JobTable::row).toList();
+        return out -> out.objects("jobs", rows);
+    }
+
+    private static JsonBody row(Job job) {
+        return out ->
+                out.beginObject()
+                        .member("progress", job.progress())
+                        .member("spec", job.spec())
+                        .endObject();
+    }
+
+    @Override
+    public void restore(JsonObject snapshot) {
+        Map<String, Job> restored = new ConcurrentSkipListMap<>();
+        for (JsonObject row : snapshot.arrayOrEmpty("jobs").toObjects(it -> it)) {
+            JobSpec spec = JobSpec.read(row.requireObject("spec"));
+            restored.put(
+                    spec.name(),
+                    new Job(spec, JobProgress.read(row.requireObject("progress")), ""));
+        }
+        jobs = restored;
+    }
+}

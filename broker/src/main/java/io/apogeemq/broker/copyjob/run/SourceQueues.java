@@ -1,0 +1,136 @@
+package io.apogeemq.broker.copyjob.run;
+
+import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
+import io.apogeemq.remoting.protocol.copyjob.QueueBounds;
+import io.apogeemq.remoting.protocol.copyjob.ReadForCopyResponseHeader;
+import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.store.MessageReads;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.file.MappedSlice;
+import io.apogeemq.store.read.EntryFilter;
+import io.apogeemq.store.read.ReadRequest;
+import io.apogeemq.store.read.ReadResult;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Reads this broker's queues for copy jobs, its own and those of other brokers. Permissions don't matter: a topic that moves
+ * is closed.
+ *
+ * <p>Threads: any that may wait for the disk.
+ */
+public final class SourceQueues {
+    static final int MAX_MESSAGES = 1000;
+    private static final int MAX_BYTES =
+            256 << 10; // larger arrays are humongous in a small G1 heap
+
+    private final MessageStore store;
+    private final TopicConfigs topics;
+
+    public SourceQueues(MessageStore store, TopicConfigs topics) {
+        this.store = store;
+        this.topics = topics;
+    }
+
+    /** Physical offset of the oldest message in these ranges; 2^63-1 if there is none. */
+    public static long oldestOf(MessageReads store, String topic, List<CopyRange> ranges) {
+        long oldest = Long.MAX_VALUE;
+        for (CopyRange range : ranges) {
+            long from = Math.max(range.fromOffset(), store.minOffset(topic, range.queueId()));
+            if (from < range.endOffset()) {
+                oldest = Math.min(oldest, store.physicalOffset(topic, range.queueId(), from));
+            }
+        }
+        return oldest;
+    }
+
+    /** @throws RequestRefused if the topic does not exist */
+    public QueueBounds bounds(String topic, List<CopyRange> ranges) {
+        requireTopic(topic);
+        return new QueueBounds(
+                ranges.stream()
+                        .map(CopyRange::queueId)
+                        .map(
+                                id ->
+                                        new CopyRange(
+                                                id,
+                                                store.minOffset(topic, id),
+                                                store.maxOffset(topic, id)))
+                        .toList());
+    }
+
+    /** @throws RequestRefused if the topic does not exist */
+    public SourceBatch read(String topic, int queueId, long queueOffset, int maxMessages) {
+        requireTopic(topic);
+        int most = Math.min(maxMessages, MAX_MESSAGES);
+        ReadResult result =
+                store.read(
+                        new ReadRequest(
+                                topic, queueId, queueOffset, most, MAX_BYTES, EntryFilter.ALL));
+        boolean isDamaged =
+                result instanceof ReadResult.NoMatchUntil none && none.nextOffset() > queueOffset;
+        if (result instanceof ReadResult.Found found) {
+            try (found) {
+                if (found.nextOffset() == queueOffset + found.messages()) {
+                    return new SourceBatch(
+                            new ReadForCopyResponseHeader(
+                                    found.minOffset(), found.maxOffset(), false),
+                            bytesOf(found));
+                }
+            }
+            if (most > 1) { // the store has left out a damaged message: approach it
+                return read(topic, queueId, queueOffset, most / 2);
+            }
+            isDamaged = true;
+        }
+        long min = store.minOffset(topic, queueId);
+        return new SourceBatch(
+                new ReadForCopyResponseHeader(
+                        min, store.maxOffset(topic, queueId), isDamaged && queueOffset >= min),
+                new byte[0]);
+    }
+
+    private static byte[] bytesOf(ReadResult.Found found) {
+        ByteBuffer records = ByteBuffer.allocate(found.bytes());
+        for (MappedSlice slice : found.slices()) {
+            records.put(slice.buffer().duplicate());
+        }
+        return records.array();
+    }
+
+    /** @throws RequestRefused if the topic does not exist */
+    public void requireTopic(String topic) {
+        if (topics.find(topic).isEmpty()) {
+            throw new RequestRefused(
+                    ResponseCode.TOPIC_NOT_EXIST,
+                    "topic '" + topic + "' does not exist at the source");
+        }
+    }
+
+    /** One topic, for a job of this broker. It needs no hold: the {@link JobTable} keeps the log. */
+    Source of(String topic) {
+        return new Source() {
+            @Override
+            public CompletableFuture<QueueBounds> hold(
+                    List<CopyRange> ranges, boolean mustConfirm) {
+                return CompletableFuture.supplyAsync(() -> bounds(topic, ranges), Runnable::run);
+            }
+
+            @Override
+            public CompletableFuture<SourceBatch> read(
+                    int queueId, long queueOffset, int maxMessages) {
+                return CompletableFuture.supplyAsync(
+                        () -> SourceQueues.this.read(topic, queueId, queueOffset, maxMessages),
+                        Runnable::run);
+            }
+
+            @Override
+            public CompletableFuture<QueueBounds> release() {
+                return CompletableFuture.completedFuture(new QueueBounds(List.of()));
+            }
+        };
+    }
+}

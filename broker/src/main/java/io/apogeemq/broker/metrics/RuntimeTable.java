@@ -1,0 +1,250 @@
+package io.apogeemq.broker.metrics;
+
+import static java.util.Objects.requireNonNull;
+
+import io.apogeemq.broker.delay.TimerStats;
+import io.apogeemq.broker.delay.Timers;
+import io.apogeemq.broker.stats.BrokerStats;
+import io.apogeemq.broker.stats.Rates;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.store.LogOffsets;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.StoreState;
+import io.apogeemq.store.StoreStats;
+import io.apogeemq.store.retention.DiskUsage;
+import io.apogeemq.store.verify.ScrubStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * The state of a broker as names and values, in the format of RocketMQ's tools. Our own rows begin
+ * with {@code apogee.}.
+ *
+ * <p>Only sends wait, so the other rows about thread pool queues, which tools expect, are zero.
+ *
+ * <p>Source: broker spec, "Statistics", section 1.
+ *
+ * <p>Threads: any that may block on the disk.
+ */
+final class RuntimeTable {
+    private static final String VERSION_NAME = "V5_4_0"; // matches our protocol version
+    private static final long KIB = 1024;
+    private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB"};
+
+    private final MessageStore store;
+    private final BrokerStats stats;
+    private final Optional<Timers> timers;
+    private final Supplier<Map<String, String>> declared;
+    private final Clock clock;
+    private final long startedMillis;
+
+    /**
+     * The uptime starts now.
+     *
+     * @param timers of a master
+     * @param declared the rows of features
+     */
+    RuntimeTable(
+            MessageStore store,
+            BrokerStats stats,
+            Optional<Timers> timers,
+            Supplier<Map<String, String>> declared,
+            Clock clock) {
+        this.declared = requireNonNull(declared, "declared");
+        this.store = requireNonNull(store, "store");
+        this.stats = requireNonNull(stats, "stats");
+        this.timers = requireNonNull(timers, "timers");
+        this.clock = requireNonNull(clock, "clock");
+        this.startedMillis = clock.millis();
+    }
+
+    /** All rows. */
+    SortedMap<String, String> rows() {
+        SortedMap<String, String> rows = new TreeMap<>(declared.get());
+        addIdentity(rows);
+        addTraffic(rows);
+        rows.putAll(LatencyRows.of(stats.latencies()));
+        addStore(rows);
+        addDisk(rows);
+        addQueues(rows);
+        addFailingTasks(rows);
+        return rows;
+    }
+
+    private void addIdentity(SortedMap<String, String> rows) {
+        Duration up = Duration.ofMillis(clock.millis() - startedMillis);
+        rows.put("brokerVersion", String.valueOf(RemotingCommand.VERSION));
+        rows.put("brokerVersionDesc", VERSION_NAME);
+        rows.put("brokerActive", "true");
+        rows.put("bootTimestamp", String.valueOf(startedMillis));
+        rows.put("startAcceptSendRequestTimeStamp", "0");
+        rows.put(
+                "runtime",
+                String.format(
+                        Locale.ROOT,
+                        "[ %d days, %d hours, %d minutes, %d seconds ]",
+                        up.toDays(),
+                        up.toHoursPart(),
+                        up.toMinutesPart(),
+                        up.toSecondsPart()));
+    }
+
+    private void addTraffic(SortedMap<String, String> rows) {
+        BrokerStats.DayStart today = stats.startOfDay();
+        BrokerStats.DayStart yesterday = stats.startOfYesterday();
+        put(rows, "msgPutTotalYesterdayMorning", yesterday.sent());
+        put(rows, "msgPutTotalTodayMorning", today.sent());
+        put(rows, "msgPutTotalTodayNow", stats.sentTotal());
+        put(rows, "msgGetTotalYesterdayMorning", yesterday.delivered());
+        put(rows, "msgGetTotalTodayMorning", today.delivered());
+        put(rows, "msgGetTotalTodayNow", stats.deliveredTotal());
+        Rates found = stats.foundRates();
+        Rates missed = stats.missRates();
+        rows.put("putTps", stats.sendRates().text());
+        rows.put("getTransferredTps", stats.deliveryRates().text());
+        rows.put("getTransferedTps", stats.deliveryRates().text()); // the spelling of 4.x
+        rows.put("getFoundTps", found.text());
+        rows.put("getMissTps", missed.text());
+        rows.put("getTotalTps", found.plus(missed).text());
+        long requests = Math.max(stats.sendRequests(), 1);
+        put(rows, "putMessageTimesTotal", requests);
+        put(rows, "putMessageSizeTotal", stats.sentBytes());
+        rows.put("putMessageAverageSize", String.valueOf((double) stats.sentBytes() / requests));
+    }
+
+    private void addStore(SortedMap<String, String> rows) {
+        LogOffsets log = store.offsets();
+        StoreStats now = store.stats();
+        put(rows, "commitLogMinOffset", log.min());
+        put(rows, "commitLogMaxOffset", log.max());
+        put(rows, "earliestMessageTimeStamp", store.earliestStoreTimestamp());
+        put(rows, "dispatchBehindBytes", now.dispatchLagBytes());
+        put(rows, "dispatchMaxBuffer", 0);
+        rows.put("remainHowManyDataToFlush", size(now.flushLagBytes()));
+        // What RocketMQ reports without a pool of write buffers.
+        put(rows, "remainTransientStoreBufferNumbs", Integer.MAX_VALUE);
+        put(rows, "putMessageFailedTimes", now.refusedAppends());
+        put(rows, "pageCacheLockTimeMills", 0);
+        put(rows, "apogee.allocationWaits", now.allocationWaits());
+        put(rows, "apogee.badQueueEntries", now.badEntries());
+        put(rows, "apogee.damagedRecordsRead", now.damagedRecords());
+        put(rows, "apogee.forces", now.forces());
+        rows.put("apogee.storeState", stateText(store.state()));
+        List<String> troubles = store.troubles();
+        rows.put("apogee.storeTroubles", troubles.isEmpty() ? "none" : String.join("; ", troubles));
+        put(rows, "apogee.damagedLogRanges", store.damage().skippedRanges().size());
+        put(rows, "apogee.damagedLogBytes", store.damage().skippedBytes());
+        put(rows, "apogee.lostLogBytes", store.damage().lostBytes());
+        put(rows, "apogee.undispatchableRecords", now.undispatchable());
+        addVerification(rows, now.scrub());
+    }
+
+    private void addFailingTasks(SortedMap<String, String> rows) {
+        SortedMap<String, String> failing = store.failingTasks().problems();
+        rows.put(
+                "apogee.failingTasks",
+                failing.isEmpty() ? "none" : String.join(",", failing.keySet()));
+        failing.forEach((task, problem) -> rows.put("apogee.failingTask." + task, problem));
+    }
+
+    private static void addVerification(SortedMap<String, String> rows, ScrubStatus verified) {
+        rows.put(
+                "apogee.storeVerifyState",
+                verified.run() == 0
+                        ? "none yet"
+                        : verified.isRunning()
+                                ? "running"
+                                : verified.isComplete() ? "complete" : "ended early");
+        put(rows, "apogee.storeVerifyBegan", verified.beganMillis());
+        put(rows, "apogee.storeVerifyEnded", verified.endedMillis());
+        put(rows, "apogee.storeVerifyLogBytes", verified.logBytes());
+        put(rows, "apogee.storeVerifyDamages", verified.damages());
+        put(rows, "apogee.storeVerifyNotes", verified.notes());
+    }
+
+    private static String stateText(StoreState state) {
+        return state instanceof StoreState.NotWritable not
+                ? "takes no messages: " + not.reason() + ", " + not.detail()
+                : "writable";
+    }
+
+    private void addDisk(SortedMap<String, String> rows) {
+        DiskUsage logDisk;
+        DiskUsage rootDisk;
+        try {
+            logDisk = store.retention().logDisk();
+            rootDisk = store.retention().rootDisk();
+        } catch (IOException e) {
+            // The other rows are needed most when a disk is broken.
+            put(rows, "commitLogDiskRatio", -1);
+            put(rows, "consumeQueueDiskRatio", -1);
+            return;
+        }
+        String heldBy = store.retention().holds().blockers();
+        rows.put("apogee.logHeldBy", heldBy.isEmpty() ? "nothing" : heldBy);
+        rows.put("commitLogDiskRatio", ratio(logDisk));
+        rows.put("commitLogDiskRatio_" + logDisk.path(), ratio(logDisk));
+        rows.put("consumeQueueDiskRatio", ratio(rootDisk));
+        rows.put(
+                "commitLogDirCapacity",
+                "Total : "
+                        + size(logDisk.totalBytes())
+                        + ", Free : "
+                        + size(logDisk.usableBytes())
+                        + ".");
+    }
+
+    private static String ratio(DiskUsage disk) {
+        return String.format(Locale.ROOT, "%.2f", disk.usedRatio());
+    }
+
+    private void addQueues(SortedMap<String, String> rows) {
+        for (String pool : new String[] {"send", "pull", "litePull", "query", "ack"}) {
+            rows.putIfAbsent(pool + "ThreadPoolQueueSize", "0");
+            put(rows, pool + "ThreadPoolQueueCapacity", 0);
+            put(rows, pool + "ThreadPoolQueueHeadWaitTimeMills", 0);
+        }
+        put(rows, "EndTransactionQueueSize", 0);
+        put(rows, "EndTransactionThreadPoolQueueCapacity", 0);
+        Optional<TimerStats> measured = timers.map(Timers::stats);
+        put(rows, "timerReadBehind", measured.map(TimerStats::secondsBehind).orElse(0L));
+        put(rows, "timerOffsetBehind", timers.map(Timers::notTakenIn).orElse(0L));
+        put(rows, "timerCongestNum", timers.map(Timers::waiting).orElse(0L));
+        timers.ifPresent(
+                all -> {
+                    put(rows, "apogee.timersMalformed", all.malformed());
+                    rows.put("apogee.timerLateness", all.stats().lateness().toString());
+                });
+        rows.put(
+                "timerEnqueueTps",
+                measured.map(TimerStats::takenInPerSecond).orElse(0.0).toString());
+        rows.put(
+                "timerDequeueTps",
+                measured.map(TimerStats::deliveredPerSecond).orElse(0.0).toString());
+    }
+
+    private static void put(SortedMap<String, String> rows, String name, long value) {
+        rows.put(name, String.valueOf(value));
+    }
+
+    private static String size(long bytes) {
+        if (bytes < KIB) {
+            return bytes + " B";
+        }
+        double amount = bytes;
+        int unit = 0;
+        while (amount >= KIB && unit < UNITS.length - 1) {
+            amount /= KIB;
+            unit++;
+        }
+        return String.format(Locale.ROOT, "%.1f %s", amount, UNITS[unit]);
+    }
+}
