@@ -3,12 +3,13 @@ package io.apogeemq.broker;
 import io.apogeemq.broker.access.AccessFeature;
 import io.apogeemq.broker.access.GuardFeature;
 import io.apogeemq.broker.access.UserSources;
-import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.ack.ChangeAcks;
+import io.apogeemq.broker.ack.Replicas;
 import io.apogeemq.broker.backup.BackupFeature;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.copyjob.CopyJobFeature;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.failover.Election;
 import io.apogeemq.broker.failover.FailoverFeature;
@@ -53,9 +54,8 @@ import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.store.dispatch.ArrivalListener;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The features of a broker, for as long as it has one role. They are built and started in the order
@@ -65,17 +65,9 @@ import java.util.function.Supplier;
  */
 final class BrokerTerm implements ArrivalListener, AutoCloseable {
     private final FeatureHost host;
-    private final StateFeature state;
-    private final AccessFeature access;
-    private final TopicFeature topics;
-    private final GroupFeature groups;
-    private final OffsetFeature offsets;
     private final ReplicationFeature replication;
     private final DelayFeature delays;
     private final PullFeature pulls;
-    private final PopFeature pops;
-    private final CopyJobFeature copyJobs;
-    private final GrowthFeature growth;
     private final FollowerFeature follower;
     private final ClientPorts ports;
     private final RegistrationFeature registration;
@@ -110,110 +102,53 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                         : new LiveConfig(config.values(), config.file(), machine.clock());
         live.replace(config.values());
         live.onChange(() -> change(inRole.with(live.values()))); // before the listeners of features
-        host = new FeatureHost(config.identity(), live, store.get(), config.configDir(), machine);
+        host =
+                new FeatureHost(
+                        config.identity(),
+                        live,
+                        store.get(),
+                        config.configDir(),
+                        () -> config.registration().nameServers(),
+                        before.map(it -> it.host),
+                        machine);
         try {
             limitMessageSize(); // a store that was opened again has the limit of the start
             var takeover = Takeover.of(host, leadership, store.isIncomplete());
 
             // Tables
-            var changeAcks =
-                    new ChangeAcks(host.store(), () -> replication().replicas(), host.scheduler());
-            state = new StateFeature(host, changeAcks, before.map(it -> it.state));
-            access =
-                    new AccessFeature(
-                            host, state, users, this::followedMaster, before.map(it -> it.access));
+            var changeAcks = new ChangeAcks(host.store(), this::replicas, host.scheduler());
+            var state = new StateFeature(host, changeAcks);
+            new AccessFeature(host, state, users, this::followedMaster);
             var stats = new StatsFeature(host, counters);
-            topics =
+            var topics =
                     new TopicFeature(
                             host,
                             state,
                             config.topics(),
                             takeover.isPromoted(),
                             stats,
-                            () -> registration().changesRegistered(),
-                            before.map(it -> it.topics));
-            groups =
-                    new GroupFeature(
-                            host,
-                            state,
-                            topics,
-                            stats,
-                            this::nameServers,
-                            before.map(it -> it.groups));
-            offsets =
-                    new OffsetFeature(
-                            host, state, takeover, topics, groups, before.map(it -> it.offsets));
+                            this::registered);
+            var groups = new GroupFeature(host, state, topics, stats, config.send().delayLevels());
+            var offsets = new OffsetFeature(host, state, takeover, topics, groups);
             Takeover.complete(host);
-            new ElderGroupsFeature(host, topics, offsets, this::nameServers);
+            new ElderGroupsFeature(host, topics, offsets);
+            replication = new ReplicationFeature(host, this::replicating, leadership, election);
+            var core = new Core(host, state, stats, topics, groups, offsets, replication.acks());
 
             // Messages
-            replication = new ReplicationFeature(host, this::replicating, leadership, election);
-            Supplier<AckPolicy> acks = replication::acks;
-            new LockFeature(host, topics, groups, acks);
-            delays =
-                    new DelayFeature(
-                            host, config.store(), config.timers(), config.send(), topics, acks);
-            var transactions = new TransactionFeature(host, groups, offsets, delays, stats, acks);
-            var needs =
-                    delays.timers()
-                            .map(it -> new Needs(acks.get(), transactions.open(), it::count));
-            var flow = new FlowFeature(host, state, topics, groups, stats);
-            var sends =
-                    new SendFeature(host, () -> config.send(), topics, groups, stats, flow, needs);
-            new RetryFeature(host, topics, groups, offsets, delays, sends, stats, acks);
-            pulls =
-                    new PullFeature(
-                            host,
-                            () -> config.pull(),
-                            state,
-                            topics,
-                            groups,
-                            offsets,
-                            stats,
-                            flow,
-                            replication::slavesRead);
-            pops =
-                    new PopFeature(
-                            host,
-                            new PopFeature.Needs(
-                                    state, topics, groups, offsets, stats, delays, flow, sends,
-                                    pulls, acks),
-                            before.map(it -> it.pops));
-            copyJobs =
-                    new CopyJobFeature(
-                            host,
-                            state,
-                            topics,
-                            groups,
-                            offsets,
-                            delays,
-                            pulls,
-                            pops,
-                            acks,
-                            this::nameServers,
-                            before.map(it -> it.copyJobs));
-            growth =
-                    new GrowthFeature(
-                            host,
-                            state,
-                            topics,
-                            groups,
-                            offsets,
-                            stats,
-                            delays,
-                            before.map(it -> it.growth));
+            new LockFeature(core);
+            delays = new DelayFeature(core, config.store(), config.timers(), config.send());
+            var transactions = new TransactionFeature(core, delays);
+            var flow = new FlowFeature(core);
+            var waiting = delays.timers().map(it -> new Needs(transactions.open(), it::count));
+            new SendFeature(core, () -> config.send(), flow, waiting);
+            new RetryFeature(core, delays);
+            pulls = new PullFeature(core, () -> config.pull(), flow, replication::slavesRead);
+            var pops = new PopFeature(core, delays, flow, pulls);
+            new CopyJobFeature(core, delays, pulls, pops);
+            new GrowthFeature(core, delays);
             new QueryFeature(host, state);
-            follower =
-                    new FollowerFeature(
-                            host,
-                            state,
-                            election,
-                            storeChanges,
-                            replication,
-                            topics,
-                            groups,
-                            offsets,
-                            delays);
+            follower = new FollowerFeature(core, election, storeChanges, replication, delays);
 
             // Administration
             new GuardFeature(host, config.bindAddress());
@@ -221,12 +156,12 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             new BackupFeature(host, follower.tables());
             new StorageFeature(host);
             new ReconfigureFeature(host, follower, roles);
-            new StatusFeature(host, topics, stats, delays, follower);
-            var lag = new LagFeature(host, topics, groups, offsets, stats, delays, pops);
-            new InspectFeature(host, topics, groups, offsets, stats, flow, pops, lag);
+            new StatusFeature(core, delays, follower);
+            var lag = new LagFeature(core, delays, pops);
+            new InspectFeature(core, flow, pops, lag);
 
             // Clients come last and leave first. Nothing below declares a request.
-            ports = new ClientPorts(host, config.bindAddress(), before.map(it -> it.ports));
+            ports = new ClientPorts(host, config.bindAddress());
             host.onStart(follower::start);
             registration =
                     new RegistrationFeature(
@@ -234,28 +169,34 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             () -> config.identity(),
                             () -> config.registration(),
                             leadership,
-                            topics.configs(),
-                            before.map(it -> it.registration));
+                            topics.configs());
             host.onStop("waiting pulls", pulls.longPolls()::close);
-            metrics =
-                    new MetricsFeature(
-                            host,
-                            new MetricsFeature.Sources(
-                                    counters,
-                                    topics.configs(),
-                                    groups,
-                                    lag,
-                                    delays,
-                                    transactions,
-                                    flow,
-                                    pulls,
-                                    pops,
-                                    follower,
-                                    registration));
+            var measured =
+                    new MetricsFeature.Sources(
+                            core,
+                            lag,
+                            delays,
+                            transactions,
+                            flow,
+                            pulls,
+                            pops,
+                            follower,
+                            registration);
+            metrics = new MetricsFeature(host, measured);
         } catch (RuntimeException | Error e) {
             host.close();
             throw e;
         }
+    }
+
+    // What early features need of later ones, once the broker serves.
+
+    private Replicas replicas() {
+        return replication().replicas();
+    }
+
+    private CompletableFuture<Void> registered() {
+        return registration().changesRegistered();
     }
 
     private Optional<String> followedMaster() {
@@ -325,15 +266,11 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
         ports.close(); // if they were kept for a term that could not be built
     }
 
-    private List<String> nameServers() {
-        return config.registration().nameServers();
-    }
-
     private ReplicationFeature.Config replicating() {
         return new ReplicationFeature.Config(
                 config.identity(),
                 config.bindAddress(),
-                nameServers(),
+                host.nameServers(),
                 config.replication(),
                 config.send());
     }

@@ -25,6 +25,7 @@ import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_ACL_CONFIG
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_GLOBAL_WHITE_ADDRS_CONFIG;
 
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.server.RequestProcessor;
@@ -35,6 +36,7 @@ import java.util.function.Supplier;
 
 /** Users and their rules: gives them to the guard of requests, and serves their administration. */
 public final class AccessFeature {
+    private static final Lasting<UserDirectory> USERS = new Lasting<>();
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final Duration SEALING_INTERVAL = Duration.ofSeconds(1);
 
@@ -45,9 +47,8 @@ public final class AccessFeature {
             FeatureHost host,
             StateFeature state,
             UserSources outside,
-            Supplier<Optional<String>> master,
-            Optional<AccessFeature> before) {
-        directory = before.isPresent() ? before.get().directory : open(state, outside);
+            Supplier<Optional<String>> master) {
+        directory = USERS.in(host, () -> open(state, outside));
         host.guard().useRules(directory::rules);
 
         var changes = new UserChanges(directory, outside, state);

@@ -7,7 +7,6 @@ import static io.apogeemq.remoting.code.RequestCode.DIVERT_BACKLOG;
 import static io.apogeemq.remoting.code.RequestCode.HOLD_FOR_COPY;
 import static io.apogeemq.remoting.code.RequestCode.READ_FOR_COPY;
 
-import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.copyjob.redrive.DeadLetterSelection;
@@ -16,45 +15,34 @@ import io.apogeemq.broker.copyjob.redrive.RedriveTargets;
 import io.apogeemq.broker.copyjob.run.CopyEngine;
 import io.apogeemq.broker.copyjob.run.JobTable;
 import io.apogeemq.broker.copyjob.run.SourceQueues;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.group.GroupFeature;
-import io.apogeemq.broker.offset.OffsetFeature;
+import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.pull.PullFeature;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.store.MessageStore;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 
 /** Copies ranges of queues: to redrive dead letters, divert a backlog or move a topic. */
 public final class CopyJobFeature {
+    private static final Lasting<JobTable> JOBS = new Lasting<>();
+    private static final Lasting<HoldTable> HOLDS = new Lasting<>();
+
     private final JobTable jobs;
     private final HoldTable holds;
 
-    /** @param acks of a master */
-    public CopyJobFeature(
-            FeatureHost host,
-            StateFeature state,
-            TopicFeature topics,
-            GroupFeature groups,
-            OffsetFeature offsets,
-            DelayFeature delays,
-            PullFeature pulls,
-            PopFeature pops,
-            Supplier<AckPolicy> acks,
-            Supplier<List<String>> nameServers,
-            Optional<CopyJobFeature> before) {
-        if (before.isPresent()) {
-            jobs = before.get().jobs;
-            holds = before.get().holds;
-        } else {
-            jobs = state.journal().open(new JobTable());
-            holds = state.journal().open(new HoldTable());
+    public CopyJobFeature(Core core, DelayFeature delays, PullFeature pulls, PopFeature pops) {
+        FeatureHost host = core.host();
+        StateFeature state = core.state();
+        TopicFeature topics = core.topics();
+        jobs = JOBS.in(host, () -> state.journal().open(new JobTable()));
+        holds = HOLDS.in(host, () -> state.journal().open(new HoldTable()));
+        if (!host.hasPredecessor()) {
             topics.configs().addDependent(jobs);
             topics.configs().addDependent(holds);
         }
@@ -75,10 +63,11 @@ public final class CopyJobFeature {
                         topics.configs(),
                         topics.system(),
                         pops::retryTopicForRedrive,
-                        (group, topic) -> offsets.committed().topicsOf(group).contains(topic));
+                        (group, topic) ->
+                                core.offsets().committed().topicsOf(group).contains(topic));
         Optional<CopyEngine> engine =
-                host.onMaster(() -> engine(host, state, topics, delays, targets, nameServers));
-        new RedriveFeature(host, engine, targets, acks);
+                host.onMaster(() -> engine(host, state, topics, delays, targets));
+        new RedriveFeature(core, engine, targets);
 
         var rules = new CopyRules(brokerName, topics.system());
         var source =
@@ -102,8 +91,8 @@ public final class CopyJobFeature {
                                         store,
                                         state,
                                         topics.configs(),
-                                        groups,
-                                        offsets,
+                                        core.groups(),
+                                        core.offsets(),
                                         pulls.longPolls()::wakeGroup));
         host.serve(
                 COPY_JOB,
@@ -126,8 +115,7 @@ public final class CopyJobFeature {
             StateFeature state,
             TopicFeature topics,
             DelayFeature delays,
-            RedriveTargets targets,
-            Supplier<List<String>> nameServers) {
+            RedriveTargets targets) {
         LiveConfig live = host.live();
         var maxBodyBytes = new AtomicInteger(maxBodyBytes(live));
         live.onChange(() -> maxBodyBytes.set(maxBodyBytes(live)));
@@ -140,7 +128,7 @@ public final class CopyJobFeature {
                         state.journal(),
                         state.confirmations(),
                         maxBodyBytes::get,
-                        nameServers,
+                        host::nameServers,
                         host.client(),
                         host.clock());
         var engine =

@@ -11,16 +11,15 @@ import static io.apogeemq.remoting.code.RequestCode.LIST_TIMERS;
 import static io.apogeemq.remoting.code.RequestCode.RECALL_MESSAGE;
 
 import io.apogeemq.broker.ack.AckPolicy;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.send.SendConfig;
-import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.store.StoreConfig;
 import io.apogeemq.store.timer.TimerConfig;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** Delayed messages and timers. A master delivers them; a slave keeps a copy of its progress. */
 public final class DelayFeature {
@@ -28,22 +27,17 @@ public final class DelayFeature {
     private final Optional<Deliveries> deliveries;
     private final Optional<TimerProgress> copiedProgress;
 
-    /** @param acks of a master */
-    public DelayFeature(
-            FeatureHost host,
-            StoreConfig store,
-            TimerConfig config,
-            SendConfig send,
-            TopicFeature topics,
-            Supplier<AckPolicy> acks) {
+    public DelayFeature(Core core, StoreConfig store, TimerConfig config, SendConfig send) {
+        FeatureHost host = core.host();
         this.host = host;
-        deliveries = host.onMaster(() -> new Deliveries(host, store, config, topics.configs()));
+        deliveries =
+                host.onMaster(() -> new Deliveries(host, store, config, core.topics().configs()));
         copiedProgress =
                 host.isMaster() ? Optional.empty() : Optional.of(new TimerProgress(host.store()));
 
-        timers().ifPresent(it -> topics.onDeleted(it.stats()::removeTopic));
+        timers().ifPresent(it -> core.topics().onDeleted(it.stats()::removeTopic));
 
-        var recall = timers().map(it -> newRecall(it, acks.get(), send));
+        var recall = timers().map(it -> newRecall(it, core.acks(), send));
         var admin =
                 timers().map(it -> new TimerAdmin(host.store(), it, host.identity().brokerName()));
         RequestProcessor progress =

@@ -10,7 +10,6 @@ import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.remoting.transport.ConnectionOptions;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The ports on which the declared requests are served. A slave passes them on to its next role with
@@ -19,6 +18,7 @@ import java.util.Optional;
  * <p>Threads: one at a time.
  */
 public final class ClientPorts implements AutoCloseable {
+    private static final Lasting<Server> SERVER = new Lasting<>();
     private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(500);
 
     private final Server server;
@@ -26,21 +26,13 @@ public final class ClientPorts implements AutoCloseable {
     private boolean isClosed;
 
     /** Call after the last request is declared. */
-    public ClientPorts(FeatureHost host, String bindAddress, Optional<ClientPorts> before) {
+    public ClientPorts(FeatureHost host, String bindAddress) {
         ProcessorTable requests = host.requests();
         ConnectionListener listener = new Disconnects(host);
-        if (before.isPresent()) {
-            server = before.get().server;
-            host.onStart(() -> server.serve(requests, listener));
-        } else {
-            server =
-                    host.machine()
-                            .server(
-                                    config(bindAddress, host.identity().port()),
-                                    requests,
-                                    listener);
-            host.onStart(server::start);
-        }
+        ServerConfig config = config(bindAddress, host.identity().port());
+        server = SERVER.in(host, () -> host.machine().server(config, requests, listener));
+        host.onStart(
+                host.hasPredecessor() ? () -> server.serve(requests, listener) : server::start);
         host.onStop("server", this::closeUnlessPassedOn);
     }
 

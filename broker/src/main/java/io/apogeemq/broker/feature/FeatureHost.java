@@ -23,7 +23,9 @@ import io.apogeemq.store.MessageStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -47,6 +49,9 @@ public final class FeatureHost implements AutoCloseable {
     private final LiveConfig live;
     private final MessageStore store;
     private final Path configDir;
+    private final Supplier<List<String>> nameServers;
+    private final boolean hasPredecessor;
+    private final Map<Lasting<?>, Object> lasting = new HashMap<>();
     private final Machine machine;
     private final ScheduledExecutorService scheduler;
     private final Workers admin;
@@ -60,18 +65,26 @@ public final class FeatureHost implements AutoCloseable {
     private final List<PeriodicTask> periodic = new ArrayList<>();
     private boolean hasPorts;
 
-    /** @param store open, but without new messages until {@link #start} */
+    /**
+     * @param store open, but without new messages until {@link #start}
+     * @param before of a slave over the same store, which is closed
+     */
     public FeatureHost(
             BrokerIdentity identity,
             LiveConfig live,
             MessageStore store,
             Path configDir,
+            Supplier<List<String>> nameServers,
+            Optional<FeatureHost> before,
             Machine machine) {
         this.identity = identity;
         this.isMaster = ReplicationKeys.role(live.values()) != BrokerConfigKeys.BrokerRole.SLAVE;
         this.live = live;
         this.store = store;
         this.configDir = configDir;
+        this.nameServers = nameServers;
+        this.hasPredecessor = before.isPresent();
+        before.ifPresent(it -> lasting.putAll(it.lasting));
         this.machine = machine;
         this.lifecycle = new Lifecycle(machine.clock());
         this.scheduler = machine.scheduler("scheduler");
@@ -115,6 +128,20 @@ public final class FeatureHost implements AutoCloseable {
     /** Where the files of tables are. */
     public Path configDir() {
         return configDir;
+    }
+
+    /** Their addresses at this moment. */
+    public List<String> nameServers() {
+        return nameServers.get();
+    }
+
+    /** Whether this role follows a slave in place, and gets its {@link Lasting} parts. */
+    public boolean hasPredecessor() {
+        return hasPredecessor;
+    }
+
+    Map<Lasting<?>, Object> lasting() {
+        return lasting;
     }
 
     public Machine machine() {

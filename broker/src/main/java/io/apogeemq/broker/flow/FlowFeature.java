@@ -5,11 +5,9 @@ import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_GET_GROUP_FORBIDDEN;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.group.GroupFeature;
-import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.stats.StatsFeature;
-import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.remoting.server.KeptRequest;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.transport.Connection;
@@ -34,25 +32,23 @@ public final class FlowFeature {
             new WaitingSends(Math.min(MAX_WAITING_BYTES, KeptRequest.budgetBytes()));
     private volatile long maxWaitNanos; // written by: admin
 
-    public FlowFeature(
-            FeatureHost host,
-            StateFeature state,
-            TopicFeature topics,
-            GroupFeature groups,
-            StatsFeature stats) {
+    public FlowFeature(Core core) {
+        FeatureHost host = core.host();
         this.host = host;
-        this.stats = stats;
-        this.gates = new TopicGates(topics.configs(), host.clock());
-        this.reads = new ReadQuotas(groups.configs(), host.clock());
+        this.stats = core.stats();
+        this.gates = new TopicGates(core.topics().configs(), host.clock());
+        this.reads = new ReadQuotas(core.groups().configs(), host.clock());
         // Nothing changes the tables while features are built.
         if (host.isMaster()) {
-            gates.onChanged(List.copyOf(topics.configs().table().topics().values()));
-            topics.configs().addListener(gates);
+            gates.onChanged(List.copyOf(core.topics().configs().table().topics().values()));
+            core.topics().configs().addListener(gates);
         }
-        groups.configs().follow(reads::changed);
+        core.groups().configs().follow(reads::changed);
         host.every(EXPIRY_INTERVAL, "read-quotas", reads::expire);
 
-        var pauses = new PauseProcessor(groups.configs(), state.confirmations(), host.isMaster());
+        var pauses =
+                new PauseProcessor(
+                        core.groups().configs(), core.state().confirmations(), host.isMaster());
         host.serve(
                 UPDATE_AND_GET_GROUP_FORBIDDEN, pauses, PauseProcessor.PERMISSION, ADMIN, ANY_ROLE);
     }

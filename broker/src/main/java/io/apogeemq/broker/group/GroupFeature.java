@@ -29,6 +29,7 @@ import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_SUBSCRIPTI
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.filter.FilterTable;
 import io.apogeemq.broker.query.ViewMessageProcessor;
 import io.apogeemq.broker.state.StateEntry;
@@ -44,13 +45,12 @@ import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 
 /** Groups of clients: their settings, connected members, filters and queue locks. */
 public final class GroupFeature {
+    private static final Lasting<Tables> TABLES = new Lasting<>();
     private static final Permission ASSIGNMENT =
             Permission.using(
                     "Sub on the group, and Sub on the topic",
@@ -73,6 +73,7 @@ public final class GroupFeature {
 
     private final Tables tables;
     private final HeartbeatProcessor clients;
+    private final RetryRules retries;
     private final List<BiFunction<String, Boolean, List<StateEntry>>> dependents =
             new ArrayList<>();
 
@@ -81,10 +82,10 @@ public final class GroupFeature {
             StateFeature state,
             TopicFeature topics,
             StatsFeature stats,
-            Supplier<List<String>> nameServers,
-            Optional<GroupFeature> before) {
-        tables = before.isPresent() ? before.get().tables : open(host, state.journal(), topics);
+            int delayLevels) {
+        tables = TABLES.in(host, () -> open(host, state.journal(), topics));
 
+        retries = new RetryRules(delayLevels, configs(), locks());
         clients =
                 new HeartbeatProcessor(
                         consumers(),
@@ -99,7 +100,7 @@ public final class GroupFeature {
                         consumers(),
                         modes(),
                         host.live(),
-                        TopicRoutes.ofNameServers(nameServers, host.client()));
+                        TopicRoutes.ofNameServers(host::nameServers, host.client()));
         host.serve(HEART_BEAT, clients::heartbeat, HeartbeatProcessor.HEARTBEAT, IO, ANY_ROLE);
         host.serve(
                 UNREGISTER_CLIENT,
@@ -264,6 +265,10 @@ public final class GroupFeature {
 
     public QueueLocks locks() {
         return tables.locks;
+    }
+
+    public RetryRules retries() {
+        return retries;
     }
 
     public FilterTable filters() {

@@ -7,14 +7,11 @@ import static io.apogeemq.common.access.Action.SUB;
 import static io.apogeemq.remoting.code.RequestCode.INSPECT_BROKER;
 import static io.apogeemq.remoting.code.RequestCode.INSPECT_GROUP;
 
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.flow.FlowFeature;
-import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.lag.LagFeature;
-import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.pop.PopFeature;
-import io.apogeemq.broker.stats.StatsFeature;
-import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -24,16 +21,15 @@ import io.apogeemq.remoting.server.Reply;
 
 /** Tells tools why a group stands still, and which groups are in trouble. */
 public final class InspectFeature {
-    public InspectFeature(
-            FeatureHost host,
-            TopicFeature topics,
-            GroupFeature groups,
-            OffsetFeature offsets,
-            StatsFeature stats,
-            FlowFeature flow,
-            PopFeature pops,
-            LagFeature lag) {
-        var stalls = new StallWatch(host, topics.configs(), groups, offsets.committed(), pops);
+    public InspectFeature(Core core, FlowFeature flow, PopFeature pops, LagFeature lag) {
+        FeatureHost host = core.host();
+        var stalls =
+                new StallWatch(
+                        host,
+                        core.topics().configs(),
+                        core.groups(),
+                        core.offsets().committed(),
+                        pops);
         var growth = new LogGrowth(host.store().offsets().max());
         host.every(StallWatch.INTERVAL, "stalls", stalls::sampleAll, host.admin());
         host.every(
@@ -44,15 +40,20 @@ public final class InspectFeature {
         var group =
                 new GroupInspector(
                         host,
-                        topics.configs(),
-                        groups,
-                        offsets.committed(),
-                        stats.counters(),
+                        core.topics().configs(),
+                        core.groups(),
+                        core.offsets().committed(),
+                        core.stats().counters(),
                         flow.reads(),
                         stalls);
         var broker =
                 new BrokerInspector(
-                        host, topics.configs(), groups, offsets.committed(), lag, growth);
+                        host,
+                        core.topics().configs(),
+                        core.groups(),
+                        core.offsets().committed(),
+                        lag,
+                        growth);
         host.serve(
                 INSPECT_GROUP,
                 (request, reply) -> {

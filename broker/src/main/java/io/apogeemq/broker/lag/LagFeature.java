@@ -10,14 +10,13 @@ import static io.apogeemq.remoting.code.RequestCode.GET_CONSUME_STATS;
 import static io.apogeemq.remoting.code.RequestCode.GET_LAG;
 import static io.apogeemq.remoting.code.RequestCode.LIST_GROUP_SUMMARIES;
 
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.delay.WaitingRetries;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.pop.PopFeature;
-import io.apogeemq.broker.stats.StatsFeature;
-import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.protocol.lag.GetLagRequestHeader;
@@ -35,14 +34,10 @@ public final class LagFeature {
 
     private final LagCalculator calculator;
 
-    public LagFeature(
-            FeatureHost host,
-            TopicFeature topics,
-            GroupFeature groups,
-            OffsetFeature offsets,
-            StatsFeature stats,
-            DelayFeature delays,
-            PopFeature pops) {
+    public LagFeature(Core core, DelayFeature delays, PopFeature pops) {
+        FeatureHost host = core.host();
+        GroupFeature groups = core.groups();
+        OffsetFeature offsets = core.offsets();
         Optional<WaitingRetries> retries =
                 host.onMaster(
                         () -> new WaitingRetries(host.store(), delays.deliveries(), host.clock()));
@@ -51,7 +46,7 @@ public final class LagFeature {
         calculator =
                 new LagCalculator(
                         host,
-                        topics.configs(),
+                        core.topics().configs(),
                         groups.configs(),
                         groups.consumers(),
                         offsets.committed(),
@@ -64,8 +59,8 @@ public final class LagFeature {
                 new LagRequests(
                         calculator,
                         offsets.committed(),
-                        topics.configs(),
-                        stats.counters(),
+                        core.topics().configs(),
+                        core.stats().counters(),
                         host.identity());
         host.serve(GET_LAG, requests::lag, lagPermission(offsets), ADMIN, ANY_ROLE);
         host.serve(
@@ -83,7 +78,11 @@ public final class LagFeature {
 
         var summaries =
                 new GroupSummaryRequests(
-                        calculator, groups, topics.configs(), host.store(), stats.counters());
+                        calculator,
+                        groups,
+                        core.topics().configs(),
+                        host.store(),
+                        core.stats().counters());
         host.serve(
                 LIST_GROUP_SUMMARIES, summaries::list, Permission.listing(GROUP), ADMIN, ANY_ROLE);
     }

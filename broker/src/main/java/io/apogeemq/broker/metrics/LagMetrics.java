@@ -78,9 +78,9 @@ final class LagMetrics {
 
     /** They are all in the first queue. */
     static void addDeadLetters(MetricsFeature.Sources sources, MessageReads store, Scrape scrape) {
-        for (String group : new TreeSet<>(sources.groups().configs().names())) {
+        for (String group : new TreeSet<>(sources.core().groups().configs().names())) {
             String topic = GroupName.deadLetterTopic(group);
-            if (sources.topics().find(topic).isPresent()) {
+            if (sources.core().topics().configs().find(topic).isPresent()) {
                 long begin = store.minOffset(topic, 0);
                 long stored = Math.max(0, store.maxOffset(topic, 0) - begin);
                 scrape.add(Metric.DEAD_LETTERS, (double) stored, group);

@@ -1,18 +1,16 @@
 package io.apogeemq.broker.metrics;
 
 import io.apogeemq.broker.config.MetricsKeys;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.flow.FlowFeature;
-import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.lag.Backlog;
 import io.apogeemq.broker.lag.LagFeature;
 import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.pull.PullFeature;
 import io.apogeemq.broker.registration.RegistrationFeature;
 import io.apogeemq.broker.replication.FollowerFeature;
-import io.apogeemq.broker.stats.BrokerStats;
-import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.broker.transaction.TransactionFeature;
 import io.apogeemq.common.config.ConfigValues;
 import java.io.UncheckedIOException;
@@ -29,9 +27,7 @@ public final class MetricsFeature {
 
     /** The features that are measured. */
     public record Sources(
-            BrokerStats stats,
-            TopicConfigs topics,
-            GroupFeature groups,
+            Core core,
             LagFeature lag,
             DelayFeature delays,
             TransactionFeature transactions,
@@ -82,10 +78,10 @@ public final class MetricsFeature {
             traffic.addEndedTransactions();
         }
         if (scrape.isOn(MetricsKeys.REMOTING)) {
-            RequestMetrics.add(sources.stats.latencies(), scrape);
+            RequestMetrics.add(sources.core().stats().counters().latencies(), scrape);
         }
         if (scrape.isOn(MetricsKeys.CONNECTIONS)) {
-            ConnectionMetrics.add(sources.groups, scrape);
+            ConnectionMetrics.add(sources.core().groups(), scrape);
         }
     }
 
@@ -110,7 +106,9 @@ public final class MetricsFeature {
         if (scrape.isOn(MetricsKeys.STORE)) {
             var store = new StoreMetrics(host, scrape);
             store.addLog();
-            sources.delays.timers().ifPresent(it -> store.addTimers(it, sources.topics));
+            sources.delays
+                    .timers()
+                    .ifPresent(it -> store.addTimers(it, sources.core().topics().configs()));
         }
         if (isServing && scrape.isOn(MetricsKeys.TRANSACTIONS)) {
             sources.transactions.count().ifPresent(traffic::addOpenTransactions);

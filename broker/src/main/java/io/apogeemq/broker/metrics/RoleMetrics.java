@@ -18,8 +18,8 @@ final class RoleMetrics {
         scrape.add(Metric.ACCESS_REFUSALS, (double) host.guard().refusals());
         if (scrape.isOn(MetricsKeys.STATS)) {
             scrape.add(Metric.PERMISSION, host.live().brokerPermission());
-            scrape.add(Metric.TOPICS, sources.topics().size());
-            scrape.add(Metric.GROUPS, sources.groups().configs().names().size());
+            scrape.add(Metric.TOPICS, sources.core().topics().configs().size());
+            scrape.add(Metric.GROUPS, sources.core().groups().configs().names().size());
             scrape.add(Metric.WATERMARK, sources.flow().waitingSends(), "send");
             scrape.add(Metric.WATERMARK, host.coldRead().queued(), "pull");
             scrape.add(Metric.WATERMARK, host.admin().queued(), "admin");

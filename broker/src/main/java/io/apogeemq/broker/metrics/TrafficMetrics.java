@@ -33,7 +33,7 @@ final class TrafficMetrics {
     TrafficMetrics(MetricsFeature.Sources sources, Scrape scrape) {
         this.sources = sources;
         this.scrape = scrape;
-        this.inflows = ofExistingTopics(sources.stats().inflows());
+        this.inflows = ofExistingTopics(sources.core().stats().counters().inflows());
     }
 
     private <T> SortedMap<String, T> ofExistingTopics(Map<String, T> byTopic) {
@@ -41,7 +41,7 @@ final class TrafficMetrics {
         existing.keySet()
                 .removeIf(
                         topic ->
-                                sources.topics().find(topic).isEmpty()
+                                sources.core().topics().configs().find(topic).isEmpty()
                                         && !topic.equals(TopicName.TRANSACTION_HALF));
         return existing;
     }
@@ -58,7 +58,8 @@ final class TrafficMetrics {
                     (topic, inflow) ->
                             inflow.recordBytes(type).ifPresent(it -> add(topic, name, it)));
         }
-        scrape.add(Metric.PAGE_CACHE_MISSES, (double) sources.stats().coldReads());
+        scrape.add(
+                Metric.PAGE_CACHE_MISSES, (double) sources.core().stats().counters().coldReads());
     }
 
     private void add(String topic, String type, Histogram.Snapshot sizes) {
@@ -70,8 +71,8 @@ final class TrafficMetrics {
     }
 
     void addOutflows() {
-        for (var group : new TreeMap<>(sources.stats().outflows()).entrySet()) {
-            if (sources.groups().configs().findOrNull(group.getKey()) != null) {
+        for (var group : new TreeMap<>(sources.core().stats().counters().outflows()).entrySet()) {
+            if (sources.core().groups().configs().findOrNull(group.getKey()) != null) {
                 ofExistingTopics(group.getValue())
                         .forEach((topic, outflow) -> add(group.getKey(), topic, outflow));
             }

@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,14 +53,10 @@ public final class ElderGroupsFeature implements TopicChangeListener {
     private CompletableFuture<?> round =
             CompletableFuture.completedFuture(null); // confined to the scheduler
 
-    public ElderGroupsFeature(
-            FeatureHost host,
-            TopicFeature topics,
-            OffsetFeature offsets,
-            Supplier<List<String>> nameServers) {
+    public ElderGroupsFeature(FeatureHost host, TopicFeature topics, OffsetFeature offsets) {
         this.host = host;
         this.offsets = offsets.committed();
-        this.routes = TopicRoutes.ofNameServers(nameServers, host.client());
+        this.routes = TopicRoutes.ofNameServers(host::nameServers, host.client());
         if (host.isMaster()) {
             host.onStart(() -> topics.configs().addListener(this));
             host.every(ROUND, "groups of new topics", this::beginRound);

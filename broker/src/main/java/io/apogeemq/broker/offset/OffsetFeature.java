@@ -27,10 +27,12 @@ import static io.apogeemq.remoting.code.RequestCode.UPDATE_CONSUMER_OFFSET;
 
 import io.apogeemq.broker.failover.Takeover;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.feature.Roles;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.state.StateFeature;
+import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.remoting.access.Permission;
@@ -41,12 +43,13 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
 /** How far each group has consumed. */
 public final class OffsetFeature {
+    private static final Lasting<ConsumerOffsets> COMMITTED = new Lasting<>();
+    private static final Lasting<OffsetTable> TABLE = new Lasting<>();
     private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
 
     private final ConsumerOffsets committed;
@@ -62,27 +65,10 @@ public final class OffsetFeature {
             StateFeature state,
             Takeover takeover,
             TopicFeature topics,
-            GroupFeature groups,
-            Optional<OffsetFeature> before) {
+            GroupFeature groups) {
         MessageStore store = host.store();
-        if (before.isPresent()) {
-            committed = before.get().committed;
-            table = before.get().table;
-        } else {
-            committed = new ConsumerOffsets(store::nextOffset);
-            Set<String> known = knownGroups(groups, topics);
-            table =
-                    new OffsetTable(
-                            state.journal(),
-                            committed,
-                            store,
-                            host.configDir(),
-                            known,
-                            host.clock());
-            state.journal().open(table);
-            topics.configs().addDependent(new TopicOffsets(committed, store));
-            groups.configs().saveThoseWith(committed::hasGroup);
-        }
+        committed = COMMITTED.in(host, () -> new ConsumerOffsets(store::nextOffset));
+        table = TABLE.in(host, () -> openTable(host, state.journal(), topics, groups));
         consumers = groups.consumers();
         truncation = openTruncation(host, takeover, groups);
 
@@ -271,6 +257,19 @@ public final class OffsetFeature {
     /** The way of clients to the offsets. */
     public ClientOffsets clients() {
         return clients;
+    }
+
+    private OffsetTable openTable(
+            FeatureHost host, StateJournal journal, TopicFeature topics, GroupFeature groups) {
+        MessageStore store = host.store();
+        Set<String> known = knownGroups(groups, topics);
+        var opened =
+                journal.open(
+                        new OffsetTable(
+                                journal, committed, store, host.configDir(), known, host.clock()));
+        topics.configs().addDependent(new TopicOffsets(committed, store));
+        groups.configs().saveThoseWith(committed::hasGroup);
+        return opened;
     }
 
     /** Groups with settings or a retry topic. */

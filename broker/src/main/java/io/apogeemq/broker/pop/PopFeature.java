@@ -15,24 +15,20 @@ import static io.apogeemq.remoting.code.RequestCode.POLLING_INFO;
 import static io.apogeemq.remoting.code.RequestCode.POP_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.SET_MESSAGE_REQUEST_MODE;
 
-import io.apogeemq.broker.ack.AckPolicy;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.flow.FlowFeature;
 import io.apogeemq.broker.group.ConsumeModes;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupConfigs;
-import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.ConsumerOffsets;
-import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.pull.PullFeature;
-import io.apogeemq.broker.send.SendFeature;
 import io.apogeemq.broker.state.StateEntry;
-import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.stats.BrokerStats;
-import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.concurrent.Clock;
@@ -54,11 +50,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Leases messages to consumers that pop. A slave only keeps the table. */
 public final class PopFeature {
+    private static final Lasting<LeaseTable> LEASES = new Lasting<>();
     private static final Permission RECEIPT =
             Permission.using(
                     "Sub on the group, and Sub on the topic that was popped",
@@ -94,19 +90,6 @@ public final class PopFeature {
     /** A group counts as popping for so long after its last pop. */
     private static final long ACTIVE_MILLIS = Duration.ofMinutes(2).toMillis();
 
-    /** The features that this one builds on; {@code acks} of a master. */
-    public record Needs(
-            StateFeature state,
-            TopicFeature topics,
-            GroupFeature groups,
-            OffsetFeature offsets,
-            StatsFeature stats,
-            DelayFeature delays,
-            FlowFeature flow,
-            SendFeature sends,
-            PullFeature pulls,
-            Supplier<AckPolicy> acks) {}
-
     /**
      * Counts of this term.
      *
@@ -131,36 +114,36 @@ public final class PopFeature {
     private final Clock clock;
     private final Optional<Serving> serving;
 
-    public PopFeature(FeatureHost host, Needs needs, Optional<PopFeature> before) {
-        StateJournal journal = needs.state.journal();
-        TopicConfigs topics = needs.topics.configs();
-        ConsumerOffsets offsets = needs.offsets.committed();
+    public PopFeature(Core core, DelayFeature delays, FlowFeature flow, PullFeature pulls) {
+        FeatureHost host = core.host();
+        StateJournal journal = core.state().journal();
+        TopicConfigs topics = core.topics().configs();
+        ConsumerOffsets offsets = core.offsets().committed();
         table =
-                before.isPresent()
-                        ? before.get().table
-                        : journal.open(new LeaseTable(journal, needs.offsets.table()));
-        retries = new PopRetryTopics(topics, needs.groups.configs(), offsets);
-        if (before.isEmpty()) {
+                LEASES.in(
+                        host, () -> journal.open(new LeaseTable(journal, core.offsets().table())));
+        retries = new PopRetryTopics(topics, core.groups().configs(), offsets);
+        if (!host.hasPredecessor()) {
             topics.addDependent(retries);
         }
-        modes = needs.groups.modes();
-        consumers = needs.groups.consumers();
-        topicFeature = needs.topics;
+        modes = core.groups().modes();
+        consumers = core.groups().consumers();
+        topicFeature = core.topics();
         popped =
                 new PopTopics(
                         offsets,
-                        needs.pulls.longPolls(),
+                        pulls.longPolls(),
                         retries,
                         (group, topic) ->
                                 modes.is(group, topic, RequestMode.Mode.PULL)
                                         && pullsRetries(group));
         clock = host.clock();
-        serving = host.onMaster(() -> lead(host, needs));
-        needs.stats.addStatusRows(this::statusRows);
-        needs.groups.deleteWithGroup(this::entriesForDeletedGroup);
+        serving = host.onMaster(() -> lead(core, delays, flow, pulls));
+        core.stats().addStatusRows(this::statusRows);
+        core.groups().deleteWithGroup(this::entriesForDeletedGroup);
 
         var receipts = new ReceiptProcessor(popped, topics, host.store(), clock);
-        var setMode = new ModeProcessor(needs.state, topics, needs.groups, popped, table);
+        var setMode = new ModeProcessor(core.state(), topics, core.groups(), popped, table);
         Optional<NotificationProcessor> watching = serving.map(Serving::notifications);
         host.serve(POP_MESSAGE, serving.map(Serving::pops), Permission.consuming(), IO, MASTER);
         host.serve(ACK_MESSAGE, receipts::acknowledge, RECEIPT, IO, MASTER);
@@ -187,15 +170,16 @@ public final class PopFeature {
                 ANY_ROLE);
     }
 
-    private Serving lead(FeatureHost host, Needs needs) {
-        TopicConfigs topics = needs.topics.configs();
-        GroupConfigs groups = needs.groups.configs();
-        BrokerStats stats = needs.stats.counters();
+    private Serving lead(Core core, DelayFeature delays, FlowFeature flow, PullFeature pulls) {
+        FeatureHost host = core.host();
+        TopicConfigs topics = core.topics().configs();
+        GroupConfigs groups = core.groups().configs();
+        BrokerStats stats = core.stats().counters();
         var redelivery =
                 new Redelivery(
                         host,
-                        needs.delays.deliveries().copier(),
-                        needs.sends.retries(),
+                        delays.deliveries().copier(),
+                        core.groups().retries(),
                         topics,
                         groups,
                         stats);
@@ -214,15 +198,12 @@ public final class PopFeature {
                 .forEach(it -> popped.findOrAdd(it.consumerGroup(), it.topic()));
         host.onStart(keeper::start);
         host.onStop("leases", keeper);
-        needs.groups.onConsumerLeft(
-                (group, holder) -> popped.giveBack(group, holder, clock.millis()));
+        core.groups()
+                .onConsumerLeft((group, holder) -> popped.giveBack(group, holder, clock.millis()));
 
-        var gate =
-                new PopGate(host, needs.pulls.checks(), needs.groups, needs.flow.reads(), popped);
+        var gate = new PopGate(host, pulls.checks(), core.groups(), flow.reads(), popped);
         var parts = new Poll.Parts(host.store(), popped, gate, clock);
-        var pops =
-                new PopProcessor(
-                        host, parts, keeper, needs.acks.get().withinClientPatience(), stats);
+        var pops = new PopProcessor(host, parts, keeper, core.acks().withinClientPatience(), stats);
         return new Serving(gate, redelivery, pops, new NotificationProcessor(parts));
     }
 

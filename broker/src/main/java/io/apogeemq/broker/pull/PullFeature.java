@@ -5,13 +5,10 @@ import static io.apogeemq.broker.feature.RunsOn.IO;
 import static io.apogeemq.remoting.code.RequestCode.LITE_PULL_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.PULL_MESSAGE;
 
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.flow.FlowFeature;
-import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
-import io.apogeemq.broker.state.StateFeature;
-import io.apogeemq.broker.stats.StatsFeature;
-import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.remoting.access.Permission;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -24,33 +21,27 @@ public final class PullFeature {
 
     /** @param slavesRead whether there are slaves that may serve consumers of old messages */
     public PullFeature(
-            FeatureHost host,
-            Supplier<PullConfig> config,
-            StateFeature state,
-            TopicFeature topics,
-            GroupFeature groups,
-            OffsetFeature offsets,
-            StatsFeature stats,
-            FlowFeature flow,
-            BooleanSupplier slavesRead) {
+            Core core, Supplier<PullConfig> config, FlowFeature flow, BooleanSupplier slavesRead) {
+        FeatureHost host = core.host();
+        OffsetFeature offsets = core.offsets();
         longPolls = new LongPollTable(config.get());
-        topics.configs().addListener(longPolls);
+        core.topics().configs().addListener(longPolls);
         host.onDisconnect(longPolls::connectionClosed);
         flow.reads().onChange(longPolls::release);
         offsets.afterReset(longPolls::wakeGroup);
 
         var tables =
                 new PullProcessor.Tables(
-                        topics.configs(),
-                        groups.configs(),
-                        groups.consumers(),
+                        core.topics().configs(),
+                        core.groups().configs(),
+                        core.groups().consumers(),
                         offsets.committed(),
                         offsets.clients(),
                         offsets.truncation(),
-                        groups.filters(),
+                        core.groups().filters(),
                         flow.reads(),
-                        stats.counters(),
-                        state.journal());
+                        core.stats().counters(),
+                        core.state().journal());
         var pulls =
                 new PullProcessor(
                         config.get(),
@@ -63,8 +54,9 @@ public final class PullFeature {
                         slavesRead);
         checks = pulls.checks();
         host.live().onChange(() -> pulls.change(config.get()));
-        stats.addStatusRows(
-                () -> Map.of("apogee.pullsThrottled", String.valueOf(pulls.throttled())));
+        core.stats()
+                .addStatusRows(
+                        () -> Map.of("apogee.pullsThrottled", String.valueOf(pulls.throttled())));
         host.serve(PULL_MESSAGE, pulls, Permission.consuming(), IO, ANY_ROLE);
         host.serve(LITE_PULL_MESSAGE, pulls, Permission.consuming(), IO, ANY_ROLE);
     }

@@ -4,15 +4,16 @@ import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.topic.TopicConfigs;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Keeps the broker and its topics known to the name servers. */
 public final class RegistrationFeature {
+    private static final Lasting<Long> START_MILLIS = new Lasting<>();
+
     private final LiveConfig live;
     private final TopicConfigs topics;
-    private final long startMillis; // of the broker, not of its role
     private final NamesrvRegistration nameServers;
     private volatile int registeredPermission; // written by: admin
 
@@ -21,11 +22,10 @@ public final class RegistrationFeature {
             Supplier<BrokerIdentity> identity,
             Supplier<RegistrationConfig> config,
             Leadership leadership,
-            TopicConfigs topics,
-            Optional<RegistrationFeature> before) {
+            TopicConfigs topics) {
         this.live = host.live();
         this.topics = topics;
-        startMillis = before.isPresent() ? before.get().startMillis : host.clock().millis();
+        long startMillis = START_MILLIS.in(host, host.clock()::millis); // not that of the role
         registeredPermission = live.brokerPermission();
         if (leadership.isElected()) {
             topics.renewVersion(leadership.epoch());

@@ -11,16 +11,13 @@ import static io.apogeemq.remoting.code.RequestCode.GET_ALL_DELAY_OFFSET;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_HA_STATUS;
 import static io.apogeemq.remoting.code.RequestCode.GET_TIMER_METRICS;
 
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.failover.Election;
 import io.apogeemq.broker.failover.Master;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Roles;
-import io.apogeemq.broker.group.GroupFeature;
-import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.state.JsonTable;
-import io.apogeemq.broker.state.StateFeature;
-import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.store.MessageStore;
@@ -40,15 +37,12 @@ public final class FollowerFeature {
 
     /** @param election if a controller elects the master; otherwise name servers know it */
     public FollowerFeature(
-            FeatureHost host,
-            StateFeature state,
+            Core core,
             Optional<Election> election,
             StoreChanges changes,
             ReplicationFeature replication,
-            TopicFeature topics,
-            GroupFeature groups,
-            OffsetFeature offsets,
             DelayFeature delays) {
+        FeatureHost host = core.host();
         this.host = host;
         this.members = replication.members();
         MessageStore store = host.store();
@@ -63,10 +57,10 @@ public final class FollowerFeature {
                     new TableCopies(
                             store,
                             follower,
-                            topics.configs(),
-                            groups.configs(),
-                            offsets.table(),
-                            state.journal(),
+                            core.topics().configs(),
+                            core.groups().configs(),
+                            core.offsets().table(),
+                            core.state().journal(),
                             new JsonTable<>(store.smallFiles(), delayFile, DelayOffsetTable::read),
                             delays.copiedProgress(),
                             changes,
@@ -82,10 +76,10 @@ public final class FollowerFeature {
         tables =
                 new MasterTables(
                         store,
-                        topics.configs(),
-                        groups.configs(),
-                        offsets.table(),
-                        state.journal(),
+                        core.topics().configs(),
+                        core.groups().configs(),
+                        core.offsets().table(),
+                        core.state().journal(),
                         host.clock(),
                         delayOffsets,
                         delays::deliveredTimers);

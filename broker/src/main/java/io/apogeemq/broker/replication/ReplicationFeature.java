@@ -68,9 +68,9 @@ public final class ReplicationFeature {
         host.onStop("replication", replicas);
     }
 
-    /** Only a master has one. */
-    public AckPolicy acks() {
-        return acks.orElseThrow();
+    /** Empty on a slave. */
+    public Optional<AckPolicy> acks() {
+        return acks;
     }
 
     /** The brokers that follow this one. */

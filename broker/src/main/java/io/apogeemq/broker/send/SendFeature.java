@@ -10,11 +10,11 @@ import static io.apogeemq.remoting.code.RequestCode.SEND_REPLY_MESSAGE_V2;
 
 import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.dedup.Deduplicator;
 import io.apogeemq.broker.dedup.NamedCopies;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.flow.FlowFeature;
-import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.group.RetryRules;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
@@ -33,23 +33,18 @@ public final class SendFeature {
     private final RetryRules retries;
 
     /** What a master's sends need of features that build on this package. */
-    public record Needs(AckPolicy acks, OpenTransactions transactions, LongToIntFunction timers) {}
+    public record Needs(OpenTransactions transactions, LongToIntFunction timers) {}
 
     /** @param needs empty on a slave */
     public SendFeature(
-            FeatureHost host,
-            Supplier<SendConfig> config,
-            TopicFeature topics,
-            GroupFeature groups,
-            StatsFeature stats,
-            FlowFeature flow,
-            Optional<Needs> needs) {
+            Core core, Supplier<SendConfig> config, FlowFeature flow, Optional<Needs> needs) {
+        FeatureHost host = core.host();
         this.host = host;
         this.config = config;
-        this.requesters = new Requesters(groups.producers());
-        this.retries = new RetryRules(config.get().delayLevels(), groups.configs(), groups.locks());
+        this.requesters = new Requesters(core.groups().producers());
+        this.retries = core.groups().retries();
 
-        var sends = needs.map(it -> newSends(topics, stats, it));
+        var sends = needs.map(it -> newSends(core.topics(), core.stats(), core.acks(), it));
         var replies = sends.map(this::newReplies);
         var admitted = sends.map(it -> flow.admitting(it, it::isBehind, it::lacksReplicas));
         host.serve(SEND_MESSAGE, admitted, SendProcessor.PERMISSION, IO, MASTER);
@@ -60,11 +55,8 @@ public final class SendFeature {
         host.serve(SEND_REPLY_MESSAGE_V2, replies, replying, IO, MASTER);
     }
 
-    public RetryRules retries() {
-        return retries;
-    }
-
-    private SendProcessor newSends(TopicFeature topics, StatsFeature stats, Needs needs) {
+    private SendProcessor newSends(
+            TopicFeature topics, StatsFeature stats, AckPolicy acks, Needs needs) {
         var sends =
                 new SendProcessor(
                         config.get(),
@@ -76,7 +68,7 @@ public final class SendFeature {
                         retries,
                         needs.transactions,
                         needs.timers,
-                        needs.acks,
+                        acks,
                         newDeduplicator(topics, stats, needs),
                         new NamedCopies(host.store(), needs.transactions::isFresh),
                         requesters,

@@ -3,21 +3,21 @@ package io.apogeemq.broker.state;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.feature.Lasting;
 import java.time.Duration;
-import java.util.Optional;
 
 /** The journal of a broker. Comes before all features with tables, so that it saves their last changes. */
 public final class StateFeature {
+    private static final Lasting<StateJournal> JOURNAL = new Lasting<>();
+
     private final StateJournal journal;
     private final Confirmations confirmations;
 
-    public StateFeature(
-            FeatureHost host, Confirmations confirmations, Optional<StateFeature> before) {
+    public StateFeature(FeatureHost host, Confirmations confirmations) {
         this.confirmations = confirmations;
         journal =
-                before.isPresent()
-                        ? before.get().journal
-                        : new StateJournal(host.store(), host.configDir(), host.clock());
+                JOURNAL.in(
+                        host, () -> new StateJournal(host.store(), host.configDir(), host.clock()));
         journal.replay(); // a new master has dispatched the rest of its log
 
         LiveConfig live = host.live();

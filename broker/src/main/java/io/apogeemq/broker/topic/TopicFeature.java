@@ -21,6 +21,7 @@ import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_TOPIC;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_TOPIC_LIST;
 
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.stats.StatsFeature;
@@ -30,13 +31,14 @@ import io.apogeemq.remoting.protocol.topic.TopicConfigList;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageStore;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The topics of a broker. */
 public final class TopicFeature {
+    private static final Lasting<TopicConfigs> CONFIGS = new Lasting<>();
+    private static final Lasting<TopicDeletions> DELETIONS = new Lasting<>();
     private static final Permission CREATE_ALL =
             Permission.changing(
                     "Create on each topic",
@@ -62,19 +64,15 @@ public final class TopicFeature {
             TopicRules rules,
             boolean isPromoted,
             StatsFeature stats,
-            Supplier<CompletableFuture<Void>> registered,
-            Optional<TopicFeature> before) {
+            Supplier<CompletableFuture<Void>> registered) {
         MessageStore store = host.store();
         system = new SystemTopics(host.identity(), rules);
-        if (before.isPresent()) {
-            configs = before.get().configs;
+        configs = CONFIGS.in(host, () -> TopicConfigs.open(state.journal(), host.clock()));
+        deletions = DELETIONS.in(host, () -> TopicDeletions.open(state.journal(), configs, store));
+        if (host.hasPredecessor()) {
             configs.dropListeners();
-            deletions = before.get().deletions;
-        } else {
-            configs = TopicConfigs.open(state.journal(), host.clock());
-            deletions = TopicDeletions.open(state.journal(), configs, store);
         }
-        if (before.isEmpty()
+        if (!host.hasPredecessor()
                 && (!configs.wasComplete() || !store.damage().skippedRanges().isEmpty())) {
             configs.addMissing(LostTopics.of(store, configs, deletions::isPending));
         } else if (isPromoted) {
@@ -85,7 +83,7 @@ public final class TopicFeature {
                             topic ->
                                     deletions.isPending(topic) || store.wasDeletedAfter(topic, 0)));
         }
-        if (isPromoted || before.isEmpty()) {
+        if (isPromoted || !host.hasPredecessor()) {
             configs.addMissing(system.initial(host.live().autoCreateTopics()));
         }
         onDeleted(stats.counters()::removeTopic);

@@ -10,6 +10,7 @@ import static io.apogeemq.remoting.code.RequestCode.LIST_TRANSACTIONS;
 import static io.apogeemq.remoting.code.RequestCode.RESUME_CHECK_HALF_MESSAGE;
 
 import io.apogeemq.broker.ack.AckPolicy;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.delay.Deliveries;
 import io.apogeemq.broker.feature.FeatureHost;
@@ -19,23 +20,23 @@ import io.apogeemq.broker.send.OpenTransactions;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.remoting.access.Permission;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** Transactional messages, which only a master takes. */
 public final class TransactionFeature {
     private final Optional<Transactions> transactions;
 
-    /** @param acks of a master */
-    public TransactionFeature(
-            FeatureHost host,
-            GroupFeature groups,
-            OffsetFeature offsets,
-            DelayFeature delays,
-            StatsFeature stats,
-            Supplier<AckPolicy> acks) {
+    public TransactionFeature(Core core, DelayFeature delays) {
+        FeatureHost host = core.host();
         transactions =
                 host.onMaster(
-                        () -> build(host, groups, offsets, delays.deliveries(), stats, acks.get()));
+                        () ->
+                                build(
+                                        host,
+                                        core.groups(),
+                                        core.offsets(),
+                                        delays.deliveries(),
+                                        core.stats(),
+                                        core.acks()));
         var admin = transactions.map(Transactions::admin);
         host.serve(
                 END_TRANSACTION,

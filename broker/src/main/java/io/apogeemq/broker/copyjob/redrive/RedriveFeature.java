@@ -6,23 +6,17 @@ import static io.apogeemq.remoting.code.RequestCode.REDRIVE_DEAD_LETTERS;
 
 import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.copyjob.run.CopyEngine;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** Sends dead letters again. */
 public final class RedriveFeature {
-    /**
-     * @param engine of a master
-     * @param acks the same
-     */
-    public RedriveFeature(
-            FeatureHost host,
-            Optional<CopyEngine> engine,
-            RedriveTargets targets,
-            Supplier<AckPolicy> acks) {
-        var processor = engine.map(it -> build(host, it, targets, acks.get()));
+    /** @param engine of a master */
+    public RedriveFeature(Core core, Optional<CopyEngine> engine, RedriveTargets targets) {
+        FeatureHost host = core.host();
+        var processor = engine.map(it -> build(host, it, targets, core.acks()));
         host.serve(
                 REDRIVE_DEAD_LETTERS,
                 processor.map(it -> it::redrive),

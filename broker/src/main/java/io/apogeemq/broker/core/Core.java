@@ -1,0 +1,30 @@
+package io.apogeemq.broker.core;
+
+import io.apogeemq.broker.ack.AckPolicy;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.offset.OffsetFeature;
+import io.apogeemq.broker.state.StateFeature;
+import io.apogeemq.broker.stats.StatsFeature;
+import io.apogeemq.broker.topic.TopicFeature;
+import java.util.Optional;
+
+/**
+ * The tables and counters that nearly every feature uses, and the host that runs it. A feature gets
+ * any other feature as an argument of its own, so that {@code BrokerTerm} shows who needs whom.
+ *
+ * @param masterAcks empty on a slave
+ */
+public record Core(
+        FeatureHost host,
+        StateFeature state,
+        StatsFeature stats,
+        TopicFeature topics,
+        GroupFeature groups,
+        OffsetFeature offsets,
+        Optional<AckPolicy> masterAcks) {
+    /** Only a master has one. */
+    public AckPolicy acks() {
+        return masterAcks.orElseThrow();
+    }
+}
