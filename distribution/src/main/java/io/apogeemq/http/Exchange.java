@@ -2,6 +2,7 @@ package io.apogeemq.http;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -16,6 +17,7 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.function.Supplier;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import org.slf4j.Logger;
@@ -55,12 +57,18 @@ final class Exchange implements Runnable {
 
     @Override
     public void run() {
+        answer(() -> server.handler().handle(request));
+    }
+
+    private void answer(Supplier<Response> handler) {
         if (!channel.isActive()) {
             return;
         }
         try {
-            Response response = server.handler().handle(request);
-            if (response.body() instanceof Response.Bytes body) {
+            Response response = handler.get();
+            if (response.body() instanceof Response.Later later) {
+                await(later);
+            } else if (response.body() instanceof Response.Bytes body) {
                 sendWhole(response, body.bytes());
             } else if (request.method().equals("HEAD")) {
                 channel.write(headOfStream(response));
@@ -74,6 +82,20 @@ final class Exchange implements Runnable {
         } catch (Throwable t) { // the boundary of a handler thread
             sendError(t);
         }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // fails only when the peer has left
+    private void await(Response.Later later) {
+        ChannelFutureListener cancel = closed -> later.ready().cancel(false);
+        channel.closeFuture().addListener(cancel);
+        later.ready()
+                .thenRun(
+                        () -> {
+                            channel.closeFuture().removeListener(cancel);
+                            if (!server.tryHandle(() -> answer(later.answer()))) {
+                                sendError(HttpServer.tooManyWaiting());
+                            }
+                        });
     }
 
     /** An answer with all its bytes, as the codec takes it. */

@@ -208,7 +208,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                         head.protocolVersion(),
                         HttpUtil.isKeepAlive(head));
         if (!server.tryHandle(exchange)) {
-            throw new HttpError(503, "too many requests are waiting; try again");
+            throw HttpServer.tooManyWaiting();
         }
         answering = true;
         deadline.cancel(false);

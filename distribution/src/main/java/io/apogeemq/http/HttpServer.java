@@ -162,6 +162,10 @@ public final class HttpServer implements AutoCloseable {
         return handlers.tryExecute(exchange);
     }
 
+    static HttpError tooManyWaiting() {
+        return new HttpError(503, "too many requests are waiting; try again");
+    }
+
     boolean tryStream(Runnable stream) {
         return freeStreams.tryAcquire()
                 && streams.tryExecute(

@@ -8,7 +8,9 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The answer to a request: bytes, a streamed body, or server-sent events. Immutable. */
 public final class Response {
@@ -39,6 +41,8 @@ public final class Response {
     record Streamed(BodyWriter writer) implements Body {}
 
     record EventStream(EventSource source) implements Body {}
+
+    record Later(CompletableFuture<?> ready, Supplier<Response> answer) implements Body {}
 
     private final int status;
     private final Map<String, String> headers;
@@ -94,6 +98,14 @@ public final class Response {
                 200,
                 Map.of("Content-Type", "text/event-stream", "Cache-Control", "no-store"),
                 new EventStream(source));
+    }
+
+    /**
+     * Stands for the answer that a handler thread makes once the future is complete. No thread waits
+     * meanwhile. If the peer leaves, the future is cancelled.
+     */
+    public static <T> Response after(CompletableFuture<T> ready, Function<T, Response> answer) {
+        return new Response(200, Map.of(), new Later(ready, () -> answer.apply(ready.join())));
     }
 
     /** A copy with this header, in place of one of the same name. */

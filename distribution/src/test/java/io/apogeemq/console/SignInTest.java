@@ -3,6 +3,7 @@ package io.apogeemq.console;
 import static io.apogeemq.console.ConsoleCluster.ROOT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.consumer.ConsumeResult;
@@ -24,6 +25,8 @@ import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -283,24 +286,61 @@ class SignInTest {
     }
 
     @Test
-    void afterTooManyWrongPasswordsOnlyOpenSessionsGoOn() {
-        Http http = cluster.http();
-        Http session = http.signedIn(ROOT);
-        http.as(ROOT).json("/api/v1/topics");
-        var wrong = new Credentials("root", "wr0ng-guess");
-        HttpResponse<String> first = http.signIn(wrong);
-        assertEquals(401, first.statusCode());
-        assertFalse(
-                first.body().contains("wr0ng")
-                        || first.headers().firstValue("Set-Cookie").isPresent());
+    void aGuesserIsSlowedDownAndTheRealUserAtItsAddressStillSignsIn() {
+        Credentials real = cluster.createUser("guessed-at");
+        var wrong = new Credentials(real.accessKey(), "wr0ng-guess");
+        try (Console own = cluster.startConsole(ConsoleConfig.onLoopback(0))) {
+            var http = new Http(own.url());
+            Http session = http.signedIn(real);
+            HttpResponse<String> first = http.signIn(wrong);
+            assertEquals(401, first.statusCode());
+            assertFalse(
+                    first.body().contains("wr0ng")
+                            || first.headers().firstValue("Set-Cookie").isPresent());
+            for (int i = 1; i < 10; i++) {
+                assertEquals(401, http.as(wrong).get("/api/v1/topics").statusCode());
+            }
 
-        Deadline.await(
-                () -> http.as(wrong).get("/api/v1/topics").statusCode() == 429,
-                () -> "guessing goes on");
+            long began = System.nanoTime();
+            assertEquals(401, http.signIn(wrong).statusCode());
+            assertEquals(401, http.as(wrong).get("/api/v1/topics").statusCode());
+            http.as(real).text("/api/v1/openapi.json");
 
-        assertEquals(429, http.signIn(ROOT).statusCode());
-        assertEquals(429, http.as(ROOT).get("/api/v1/topics").statusCode());
-        session.text("/topics");
+            assertTrue(System.nanoTime() - began >= Duration.ofSeconds(1).toNanos());
+            http.signedIn(real).text("/api/v1/openapi.json");
+            session.text("/api/v1/openapi.json");
+        }
+    }
+
+    @Test
+    void guessersWhoWaitHoldNoThreadAndLoseTheirPlacesWhenTheyLeave() throws IOException {
+        try (Console own = cluster.startConsole(ConsoleConfig.onLoopback(0))) {
+            var http = new Http(own.url());
+            Http session = http.signedIn(ROOT);
+            for (int i = 0; i < 10; i++) {
+                http.post("/sign-in", "name=root");
+            }
+            String guess =
+                    "POST /sign-in HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\nname=root";
+            List<Socket> guessers = new ArrayList<>();
+            for (int i = 0; i < 200; i++) {
+                guessers.add(new Socket("127.0.0.1", URI.create(own.url()).getPort()));
+                guessers.get(i).getOutputStream().write(guess.getBytes(StandardCharsets.UTF_8));
+            }
+
+            session.text("/topics");
+            int answered = 0;
+            for (Socket guesser : guessers) {
+                answered += guesser.getInputStream().available() > 0 ? 1 : 0;
+                guesser.close();
+            }
+
+            assertTrue(answered < 100, answered + " guesses were answered");
+            assertEquals(
+                    401,
+                    assertTimeout(Duration.ofSeconds(45), () -> http.post("/sign-in", "name=root"))
+                            .statusCode());
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.apogeemq.console.session;
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.access.IpAddress;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.console.frame.Guard;
 import io.apogeemq.console.frame.Link;
@@ -14,6 +15,8 @@ import io.apogeemq.http.Handler;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.http.Request;
 import io.apogeemq.http.Response;
+import io.apogeemq.remoting.access.PasswordTurns;
+import io.apogeemq.remoting.access.PasswordTurns.Lane;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +41,11 @@ public final class Entrance implements Handler, AutoCloseable {
     private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(2);
     private static final int MAX_CREDENTIAL_CHARS = 1024;
 
+    /** Slower than a broker's, since each check opens connections to all brokers. */
+    private static final Duration PAUSE_AFTER_WRONG = Duration.ofMillis(500);
+
+    private static final int LANES_PER_ADDRESS = 8;
+
     /** Declares all pages on a site, which act through this client. */
     public interface Features {
         void declare(Site site, AdminClient admin, Roster roster);
@@ -49,7 +58,8 @@ public final class Entrance implements Handler, AutoCloseable {
     private final SessionCookie cookie;
     private final Fanout fanout = new Fanout();
     private final Sessions<Desk> sessions = new Sessions<>(Clock.SYSTEM);
-    private final WrongPasswords wrongPasswords = new WrongPasswords(Clock.SYSTEM);
+    private final PasswordTurns turns =
+            new PasswordTurns(PAUSE_AFTER_WRONG, LANES_PER_ADDRESS, Clock.SYSTEM);
     private final Desk anonymous;
     private final Site lobby;
     private final CompletableFuture<Void> firstReview = new CompletableFuture<>();
@@ -88,19 +98,27 @@ public final class Entrance implements Handler, AutoCloseable {
 
     @Override
     public Response handle(Request request) {
-        Response response;
+        return confined(
+                request,
+                () -> {
+                    guard.check(request);
+                    firstReview.join();
+                    Optional<String> authorization = authorization(request);
+                    return authorization.isPresent()
+                            ? asProgram(request, BasicAuthorization.read(authorization.get()))
+                            : deskOf(request)
+                                    .map(desk -> desk.site().handle(request))
+                                    .orElseGet(() -> inLobby(request));
+                });
+    }
+
+    private Response confined(Request request, Supplier<Response> answer) {
         try {
-            guard.check(request);
-            firstReview.join();
-            response =
-                    deskOf(request)
-                            .map(desk -> desk.site().handle(request))
-                            .orElseGet(() -> inLobby(request));
+            return Guard.confined(answer.get());
         } catch (HttpError refusal) {
             // No page, as even its frame tells about the cluster.
-            response = refusal(request, refusal);
+            return Guard.confined(refusal(request, refusal));
         }
-        return Guard.confined(response);
     }
 
     @Override
@@ -122,51 +140,74 @@ public final class Entrance implements Handler, AutoCloseable {
     }
 
     /**
-     * Opens a session with this token, unless it is open.
+     * Opens a session with this token, unless it is open. After too many wrong passwords, the check
+     * waits for its turn, also that of a right one.
      *
-     * @throws HttpError 401 unless a broker knows the credentials, 429 after too many wrong ones, 503 if no broker answers
+     * @param refused gets 401 unless a broker knows the credentials, or 503 if no broker answers
      */
-    Desk admit(Request request, Optional<Credentials> given, String token) {
+    Response admit(
+            Request request,
+            Optional<Credentials> given,
+            String token,
+            Function<Desk, Response> admitted,
+            Function<HttpError, Response> refused) {
         InetAddress peer = request.peer().getAddress();
-        if (wrongPasswords.blocks(peer)) {
-            throw new HttpError(429, "too many wrong passwords; wait a minute");
-        }
-        Optional<Desk> desk =
-                sessions.use(token).or(() -> given.flatMap(it -> open(peer, it, token)));
-        if (desk.isEmpty()) {
-            wrongPasswords.count(peer);
-            // Without the name, which may be a password in the wrong field.
-            log.warn("console sign-in refused peer={}", peer.getHostAddress());
-            throw new HttpError(401, "the name or the password is wrong, or the user is disabled");
-        }
-        return desk.get();
+        String name = given.map(Credentials::accessKey).orElse("");
+        Function<Runnable, Response> check =
+                endTurn -> {
+                    Desk desk;
+                    try {
+                        desk = sessions.use(token).orElseGet(() -> open(peer, given, token));
+                    } catch (HttpError refusal) {
+                        // Also 503, which tells that no open session has this password.
+                        turns.countWrong(name, sessions.hasUser(name), IpAddress.of(peer));
+                        return refused.apply(refusal);
+                    }
+                    endTurn.run();
+                    return admitted.apply(desk);
+                };
+        Lane lane = turns.slowed(name, IpAddress.of(peer));
+        return lane == null
+                ? check.apply(() -> {})
+                : Response.after(
+                        lane.awaitTurn(false), end -> confined(request, () -> check.apply(end)));
     }
 
     void end(String token) {
         sessions.end(token);
     }
 
-    private Optional<Desk> open(InetAddress peer, Credentials credentials, String token) {
-        Desk newcomer = desk(credentials);
-        Standing standing = newcomer.review();
-        if (!standing.admitsUser(anonymous.standing())) {
+    private Desk open(InetAddress peer, Optional<Credentials> given, String token) {
+        if (given.isPresent()) {
+            Desk newcomer = desk(given.get());
+            Standing standing = newcomer.review();
+            if (standing.admitsUser(anonymous.standing())) {
+                log.info(
+                        "console sign-in user={} peer={}",
+                        given.get().accessKey(),
+                        peer.getHostAddress());
+                return sessions.open(token, given.get(), newcomer);
+            }
             newcomer.close();
             if (!standing.isKnown()) {
                 throw new HttpError(503, "no broker answers, so no password can be checked");
             }
-            return Optional.empty();
         }
-        log.info("console sign-in user={} peer={}", credentials.accessKey(), peer.getHostAddress());
-        return Optional.of(sessions.open(token, credentials, newcomer));
+        // Without the name, which may be a password in the wrong field.
+        log.warn("console sign-in refused peer={}", peer.getHostAddress());
+        throw new HttpError(401, "the name or the password is wrong, or the user is disabled");
+    }
+
+    private Response asProgram(Request request, Optional<Credentials> given) {
+        return admit(
+                request,
+                given,
+                given.map(BasicAuthorization::token).orElse(""),
+                desk -> desk.site().handle(request),
+                refused -> refusal(request, refused));
     }
 
     private Optional<Desk> deskOf(Request request) {
-        Optional<String> authorization = authorization(request);
-        if (authorization.isPresent()) {
-            Optional<Credentials> given = BasicAuthorization.read(authorization.get());
-            return Optional.of(
-                    admit(request, given, given.map(BasicAuthorization::token).orElse("")));
-        }
         return cookie.read(request)
                 .flatMap(sessions::use)
                 .or(() -> Optional.of(anonymous).filter(it -> !it.standing().requiresSignIn()));
@@ -203,10 +244,6 @@ public final class Entrance implements Handler, AutoCloseable {
 
     private Response refusal(Request request, HttpError error) {
         Response problem = Response.problem(error.status(), error.getMessage());
-        if (error.status() == 429) {
-            return problem.withHeader(
-                    "Retry-After", Long.toString(WrongPasswords.WINDOW.toSeconds()));
-        }
         if (error.status() != 401) {
             return problem;
         }

@@ -80,6 +80,10 @@ final class Sessions<U> {
         dropUsersWithoutSession();
     }
 
+    synchronized boolean hasUser(String name) {
+        return users.keySet().stream().anyMatch(it -> it.accessKey().equals(name));
+    }
+
     synchronized List<U> users() {
         return List.copyOf(users.values());
     }

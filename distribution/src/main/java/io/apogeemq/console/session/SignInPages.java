@@ -4,7 +4,6 @@ import io.apogeemq.common.access.Credentials;
 import io.apogeemq.console.api.NoInput;
 import io.apogeemq.console.frame.Call;
 import io.apogeemq.console.frame.Site;
-import io.apogeemq.http.HttpError;
 import io.apogeemq.http.Parameters;
 import io.apogeemq.http.Request;
 import io.apogeemq.http.Response;
@@ -48,13 +47,15 @@ public final class SignInPages {
                         fields.first("name").orElse("").strip(),
                         fields.first("password").orElse(""));
         String token = cookie.newToken();
-        try {
-            entrance.admit(request, given, token);
-        } catch (HttpError refusal) {
-            return form(call, refusal.status(), fields, "session.refused." + refusal.status());
-        }
-        cookie.read(request).ifPresent(entrance::end);
-        return cookie.set(request, Response.redirect(next(fields)), token);
+        return entrance.admit(
+                request,
+                given,
+                token,
+                desk -> {
+                    cookie.read(request).ifPresent(entrance::end);
+                    return cookie.set(request, Response.redirect(next(fields)), token);
+                },
+                no -> form(call, no.status(), fields, "session.refused." + no.status()));
     }
 
     private Response signOut(Call call) {

@@ -6,6 +6,7 @@ import io.apogeemq.common.access.IpAddress;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.User;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.access.PasswordTurns.Lane;
 import io.apogeemq.remoting.access.Permission.Kind;
 import io.apogeemq.remoting.access.Sender.Proof;
 import io.apogeemq.remoting.code.RequestCode;
@@ -16,6 +17,7 @@ import io.apogeemq.remoting.protocol.Forwarded;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.remoting.tls.TlsServer;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -59,12 +61,16 @@ public final class Guard implements AutoCloseable {
                     + Forwarded.MAX_AGE.toHours()
                     + " hours from the time of the broker";
 
+    private static final Duration PAUSE_AFTER_WRONG = Duration.ofMillis(100);
+    private static final int LANES_PER_ADDRESS = 32;
+
     private final AccessConfig config;
     private final BooleanSupplier isLogOnly;
     private final String cluster;
     private final Clock clock;
     private final Optional<TlsServer> tls;
     private final Authenticator authenticator;
+    private final PasswordTurns turns;
     private final AuditLog audit;
     private final AdminAddresses admins;
     private final int[] unsignedCodes;
@@ -92,6 +98,7 @@ public final class Guard implements AutoCloseable {
         this.clock = machine.clock();
         this.tls = machine.tls();
         this.authenticator = new Authenticator(config);
+        this.turns = new PasswordTurns(PAUSE_AFTER_WRONG, LANES_PER_ADDRESS, clock);
         this.audit = new AuditLog(server, config.audits(), machine);
         this.admins = new AdminAddresses(config.adminAddresses());
         this.unsignedCodes = sorted(config.unsignedCodes());
@@ -150,11 +157,12 @@ public final class Guard implements AutoCloseable {
      * Identifies the sender. The caller goes on with {@link Rights#check}.
      *
      * @throws RequestRefused if the sender is not admitted
+     * @throws Signers.NotYet if the signature has to wait for its turn
      */
-    public Rights admit(Permission declared, RemotingCommand request, InetAddress peer) {
+    public Rights admit(Permission declared, RemotingCommand request, Signers peer) {
         Permission permission = declared.of(request);
         int code = request.code();
-        IpAddress from = IpAddress.of(peer);
+        IpAddress from = peer.address();
         if (permission.kind() == Kind.PUBLIC) {
             return new Rights(
                     this, Sender.nameless(Proof.NONE, from, false), code, permission, null);
@@ -164,7 +172,7 @@ public final class Guard implements AutoCloseable {
         if (!config.isEnabled() || isUnasked(code)) {
             sender = Sender.nameless(Proof.NOT_ASKED, from, isForwarded);
         } else {
-            sender = isForwarded ? forwarded(request, from) : direct(request, permission, from);
+            sender = isForwarded ? forwarded(request, peer) : direct(request, permission, peer);
         }
         if (permission.isRestricted() && isForwarded) {
             throw refusal(sender, code, "the gRPC gateway forwards no administration");
@@ -181,10 +189,11 @@ public final class Guard implements AutoCloseable {
         return contains(unsignedCodes, code) && !authorizes(code);
     }
 
-    private Sender direct(RemotingCommand request, Permission permission, IpAddress from) {
+    private Sender direct(RemotingCommand request, Permission permission, Signers peer) {
+        IpAddress from = peer.address();
         AccessRules now = rules.get();
         String name = request.fields().stringOr(RequestSignature.ACCESS_KEY, "");
-        Sender signer = name.isEmpty() ? null : authenticator.signer(request, name, from, now);
+        Sender signer = name.isEmpty() ? null : signer(request, name, peer, now);
         // A user stays who it is, also if its console runs beside a trusted server.
         if (signer != null) {
             return signer;
@@ -192,35 +201,76 @@ public final class Guard implements AutoCloseable {
         if (permission.isForServers() && config.trustedServerAddresses().contains(from)) {
             return Sender.nameless(Proof.SERVER_ADDRESS, from, false);
         }
-        return stranger(request.code(), name, from, false, now);
+        return stranger(request.code(), name, from, false, peer, now);
     }
 
     /** Only a server is believed about its client, and none of its own rights pass to that client. */
-    private Sender forwarded(RemotingCommand request, IpAddress gateway) {
+    private Sender forwarded(RemotingCommand request, Signers gateway) {
         AccessRules now = rules.get();
         int code = request.code();
         Forwarded client = Forwarded.read(request.fields()).orElseThrow();
         String name = request.fields().stringOr(RequestSignature.ACCESS_KEY, "");
-        Sender server = authenticator.signer(request, name, gateway, now);
+        Sender server = signer(request, name, gateway, now);
         if (server == null || server.proof() != Proof.SERVER) {
-            return unproven(code, "", gateway, true, UNKNOWN_GATEWAY);
+            countWrong(name, gateway.address(), gateway, now);
+            return unproven(code, "", gateway.address(), true, UNKNOWN_GATEWAY);
         }
         IpAddress from = authenticator.address(client);
-        Sender signer =
-                client.accessKey().isEmpty() ? null : authenticator.signer(client, from, now);
+        Sender signer = client.accessKey().isEmpty() ? null : signer(client, from, gateway, now);
         if (signer == null) {
-            return stranger(code, client.accessKey(), from, true, now);
+            return stranger(code, client.accessKey(), from, true, gateway, now);
         }
         return signer.secret() == null || client.isRecentAt(clock.millis())
                 ? signer
                 : unproven(code, signer.name(), from, true, OLD_DATE);
     }
 
+    private Sender signer(RemotingCommand request, String name, Signers peer, AccessRules now) {
+        IpAddress from = peer.address();
+        Lane lane = slowed(name, from, now);
+        if (lane != null) {
+            peer.requireTurn(lane, name, from, secret -> RequestSignature.verify(request, secret));
+        }
+        return peer.noted(authenticator.signer(request, name, from, now));
+    }
+
+    private Sender signer(Forwarded client, IpAddress from, Signers gateway, AccessRules now) {
+        Lane lane = slowed(client.accessKey(), from, now);
+        if (lane != null) {
+            gateway.requireTurn(lane, client.accessKey(), from, client::isSignedWith);
+        }
+        return gateway.noted(authenticator.signer(client, from, now));
+    }
+
+    /** Null if the signature may be checked now. Whoever needs no password does not wait. */
+    private Lane slowed(String name, IpAddress from, AccessRules now) {
+        Lane lane = turns.slowed(name, from);
+        if (lane == null || isLogOnly() || now.whiteAddresses().contains(from)) {
+            return null;
+        }
+        return now.user(name).filter(it -> it.whiteAddresses().contains(from)).isPresent()
+                ? null
+                : lane;
+    }
+
+    private void countWrong(String name, IpAddress from, Signers peer, AccessRules now) {
+        if (!name.isEmpty() && !isLogOnly()) {
+            peer.missed();
+            turns.countWrong(name, now.user(name).isPresent(), from);
+        }
+    }
+
     private Sender stranger(
-            int code, String name, IpAddress from, boolean isForwarded, AccessRules now) {
+            int code,
+            String name,
+            IpAddress from,
+            boolean isForwarded,
+            Signers peer,
+            AccessRules now) {
         if (now.whiteAddresses().contains(from)) {
             return Sender.nameless(Proof.WHITE_ADDRESS, from, isForwarded);
         }
+        countWrong(name, from, peer, now);
         // An unknown name may be a mistyped password, and endless new ones would fill the log.
         String known = now.user(name).isPresent() ? name : "";
         return unproven(

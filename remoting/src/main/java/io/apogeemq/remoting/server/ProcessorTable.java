@@ -3,10 +3,10 @@ package io.apogeemq.remoting.server;
 import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
+import io.apogeemq.remoting.access.Signers;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
-import java.net.InetAddress;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 
@@ -71,7 +71,7 @@ public final class ProcessorTable {
     @FunctionalInterface
     public interface Admission {
         /** @throws RequestRefused if the sender is not admitted */
-        Rights admit(RemotingCommand request, InetAddress peer);
+        Rights admit(RemotingCommand request, Signers peer);
     }
 
     /** Like {@link Builder}, but takes no request without its permission. */

@@ -1,13 +1,13 @@
 package io.apogeemq.remoting.server;
 
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.remoting.access.Signers;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.HeaderFieldException;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.ProcessorTable.Route;
 import io.apogeemq.remoting.transport.ChannelConnection;
 import io.apogeemq.remoting.transport.RequestReceiver;
-import java.net.InetAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +28,7 @@ public final class RequestDispatcher implements RequestReceiver {
     private final InFlightLimits limits;
 
     private final AtomicInteger inFlight = new AtomicInteger();
+    private final AtomicInteger waitingForTurns = new AtomicInteger();
     private final ThreadLocal<ReadTimer> timers = ThreadLocal.withInitial(ReadTimer::new);
     private volatile ProcessorTable processors;
     private volatile ConnectionListener listener;
@@ -65,6 +66,9 @@ public final class RequestDispatcher implements RequestReceiver {
     @Override
     public void onClose(ChannelConnection connection) {
         endRead(); // if the connection has failed within one
+        if (connection.receiverState() instanceof Signers signers) {
+            signers.close();
+        }
         listener.onClose(connection);
     }
 
@@ -88,6 +92,15 @@ public final class RequestDispatcher implements RequestReceiver {
         if (table.times() != null) {
             reply.time(table.times(), timers.get(), route != null);
         }
+        serve(route, request, reply, connection);
+        reply.countIfDeferred();
+    }
+
+    private void serve(
+            Route route,
+            RemotingCommand request,
+            ChannelReply reply,
+            ChannelConnection connection) {
         if (route == null) {
             reply.fail(
                     ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
@@ -98,22 +111,58 @@ public final class RequestDispatcher implements RequestReceiver {
             reply.fail(
                     ResponseCode.SYSTEM_BUSY,
                     "[OVERLOAD]system busy: too many requests are waiting for an answer, try again later");
-        } else if (route.admission() == null || isAdmitted(route, request, reply)) {
+        } else if (route.admission() == null || isAdmitted(route, request, reply, connection)) {
             dispatch(route, request, reply);
         }
-        reply.countIfDeferred();
     }
 
-    /** Answers the request if it is not. */
-    private static boolean isAdmitted(Route route, RemotingCommand request, ChannelReply reply) {
+    /** If it is not, the request has been answered, or will be served again in its turn. */
+    private boolean isAdmitted(
+            Route route,
+            RemotingCommand request,
+            ChannelReply reply,
+            ChannelConnection connection) {
         try {
-            InetAddress peer = reply.connection().remoteAddress().getAddress();
-            reply.grant(route.admission().admit(request, peer));
+            reply.grant(route.admission().admit(request, signersOf(connection)));
             return true;
+        } catch (Signers.NotYet turn) {
+            RequestProcessor again =
+                    (kept, same) -> {
+                        if (connection.isOpen()) {
+                            serve(processors.route(kept.code()), kept, reply, connection);
+                        } else {
+                            reply.fail(ResponseCode.SYSTEM_BUSY, turn.getMessage());
+                        }
+                    };
+            if (!reply.handOver(request, turn, again)) {
+                reply.fail(ResponseCode.SYSTEM_BUSY, turn.getMessage());
+            }
         } catch (RuntimeException e) {
             answer(request, reply, e);
-            return false;
         }
+        return false;
+    }
+
+    private Signers signersOf(ChannelConnection connection) {
+        if (connection.receiverState() instanceof Signers known) {
+            return known;
+        }
+        var signers =
+                new Signers(
+                        connection.remoteAddress().getAddress(),
+                        turn -> connection.ioThread().execute(() -> publishAfter(turn, connection)),
+                        waitingForTurns);
+        connection.receiverState(signers);
+        return signers;
+    }
+
+    /** Processors only stage their work, and no read follows that would publish it. */
+    private void publishAfter(Runnable work, ChannelConnection connection) {
+        connection.holdAnswers(
+                () -> {
+                    work.run();
+                    publish();
+                });
     }
 
     private static void dispatch(Route route, RemotingCommand request, ChannelReply reply) {

@@ -63,6 +63,7 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
     private final AtomicInteger callsInFlight = new AtomicInteger();
     private final AtomicInteger deferredReplies = new AtomicInteger();
 
+    private Object receiverState;
     private boolean handling; // requests, whose answers wait for publishThenAnswer
     private boolean waitsForMemory;
     private int pauses;
@@ -122,6 +123,15 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
     /** The memory budget of requests that wait for a thread. */
     public FrameMemory frameMemory() {
         return frameMemory;
+    }
+
+    /** What the receiver keeps for this connection; null at first. Call on the io thread. */
+    public Object receiverState() {
+        return receiverState;
+    }
+
+    public void receiverState(Object state) {
+        receiverState = state;
     }
 
     /** Unanswered requests of the peer, counted by the dispatcher. */

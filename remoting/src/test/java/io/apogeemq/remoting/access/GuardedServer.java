@@ -138,7 +138,18 @@ final class GuardedServer implements AutoCloseable {
     }
 
     CompletableFuture<Answer> callAsync(Credentials as, int code, CommandHeader header) {
-        return client.signingWith(as)
+        return callAsync(client, as, code, header);
+    }
+
+    /** A client with a connection of its own, which ends with this server at the latest. */
+    Caller connect() {
+        return machine.client();
+    }
+
+    CompletableFuture<Answer> callAsync(
+            Caller connection, Credentials as, int code, CommandHeader header) {
+        return connection
+                .signingWith(as)
                 .call(
                         "127.0.0.1:" + server.port(),
                         RemotingCommand.request(code, header),
