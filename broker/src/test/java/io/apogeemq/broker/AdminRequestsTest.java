@@ -24,13 +24,11 @@ import io.apogeemq.remoting.protocol.admin.GetBrokerConsumeStatsRequestHeader;
 import io.apogeemq.remoting.protocol.admin.GetConsumeStatsRequestHeader;
 import io.apogeemq.remoting.protocol.admin.GetConsumerRunningInfoRequestHeader;
 import io.apogeemq.remoting.protocol.admin.PropertiesText;
-import io.apogeemq.remoting.protocol.admin.QueryTopicConsumeByWhoRequestHeader;
-import io.apogeemq.remoting.protocol.admin.QueryTopicsByConsumerRequestHeader;
 import io.apogeemq.remoting.protocol.admin.QueueProgress;
 import io.apogeemq.remoting.protocol.admin.ViewBrokerStatsDataRequestHeader;
 import io.apogeemq.remoting.protocol.group.DeleteSubscriptionGroupRequestHeader;
 import io.apogeemq.remoting.protocol.group.GetAllSubscriptionGroupRequestHeader;
-import io.apogeemq.remoting.protocol.group.GetSubscriptionGroupConfigRequestHeader;
+import io.apogeemq.remoting.protocol.group.GroupHeader;
 import io.apogeemq.remoting.protocol.group.GroupList;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
@@ -38,6 +36,7 @@ import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.protocol.namesrv.TopicList;
 import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.query.ViewMessageRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import java.nio.ByteBuffer;
@@ -278,14 +277,9 @@ class AdminRequestsTest {
         sendAndWait("T", 1);
         commit("offline", "T", 0, 1);
 
-        Answer groups =
-                broker.call(
-                        RequestCode.QUERY_TOPIC_CONSUME_BY_WHO,
-                        new QueryTopicConsumeByWhoRequestHeader("T"));
+        Answer groups = broker.call(RequestCode.QUERY_TOPIC_CONSUME_BY_WHO, new TopicHeader("T"));
         Answer topics =
-                broker.call(
-                        RequestCode.QUERY_TOPICS_BY_CONSUMER,
-                        new QueryTopicsByConsumerRequestHeader("offline"));
+                broker.call(RequestCode.QUERY_TOPICS_BY_CONSUMER, new GroupHeader("offline"));
 
         assertEquals(List.of("offline"), GroupList.fromJson(groups.body()).groupList());
         assertEquals(List.of("T"), TopicList.fromJson(topics.body()).topicList());
@@ -299,10 +293,7 @@ class AdminRequestsTest {
         broker.call(
                 RequestCode.GET_CONSUME_STATS, new GetConsumeStatsRequestHeader("asked", "T", ""));
 
-        Answer groups =
-                broker.call(
-                        RequestCode.QUERY_TOPIC_CONSUME_BY_WHO,
-                        new QueryTopicConsumeByWhoRequestHeader("T"));
+        Answer groups = broker.call(RequestCode.QUERY_TOPIC_CONSUME_BY_WHO, new TopicHeader("T"));
         assertFalse(GroupList.fromJson(groups.body()).groupList().contains("asked"));
     }
 
@@ -439,9 +430,7 @@ class AdminRequestsTest {
     }
 
     private Answer show(String group) {
-        return broker.call(
-                RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG,
-                new GetSubscriptionGroupConfigRequestHeader(group));
+        return broker.call(RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG, new GroupHeader(group));
     }
 
     private Answer view(long physicalOffset) {

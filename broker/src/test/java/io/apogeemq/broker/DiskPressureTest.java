@@ -10,7 +10,7 @@ import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.protocol.offset.GetMinOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.offset.QueueHeader;
 import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
 import io.apogeemq.remoting.protocol.send.RecallMessageRequestHeader;
@@ -244,8 +244,7 @@ class DiskPressureTest {
     }
 
     private long firstDeadLetter() {
-        return broker.call(
-                        RequestCode.GET_MIN_OFFSET, new GetMinOffsetRequestHeader(DEAD_LETTERS, 0))
+        return broker.call(RequestCode.GET_MIN_OFFSET, new QueueHeader(DEAD_LETTERS, 0))
                 .number("offset");
     }
 

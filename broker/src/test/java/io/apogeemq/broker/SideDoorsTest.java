@@ -59,7 +59,7 @@ import io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.copyjob.DivertOrder;
-import io.apogeemq.remoting.protocol.group.GetConsumerListByGroupRequestHeader;
+import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
 import io.apogeemq.remoting.protocol.heartbeat.HeartbeatData;
 import io.apogeemq.remoting.protocol.heartbeat.ProducerData;
@@ -581,8 +581,7 @@ class SideDoorsTest {
     }
 
     private static RemotingCommand members(String group) {
-        return RemotingCommand.request(
-                GET_CONSUMER_LIST_BY_GROUP, new GetConsumerListByGroupRequestHeader(group));
+        return RemotingCommand.request(GET_CONSUMER_LIST_BY_GROUP, new ConsumerGroupHeader(group));
     }
 
     private static RemotingCommand lock(String group, String topic) {

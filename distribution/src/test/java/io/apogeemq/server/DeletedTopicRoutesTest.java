@@ -20,8 +20,8 @@ import io.apogeemq.remoting.protocol.route.GetRouteInfoRequestHeader;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.protocol.topic.CreateTopicRequestHeader;
-import io.apogeemq.remoting.protocol.topic.DeleteTopicRequestHeader;
 import io.apogeemq.remoting.protocol.topic.TopicConfigList;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.transport.EventLoops;
@@ -159,10 +159,7 @@ class DeletedTopicRoutesTest {
     }
 
     private void deleteTopic(BrokerServer broker) {
-        call(
-                broker.address(),
-                RequestCode.DELETE_TOPIC_IN_BROKER,
-                new DeleteTopicRequestHeader("Orders"));
+        call(broker.address(), RequestCode.DELETE_TOPIC_IN_BROKER, new TopicHeader("Orders"));
     }
 
     /** As tools of 4.x do it: without the name of a cluster. */

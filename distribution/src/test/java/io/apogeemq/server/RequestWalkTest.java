@@ -28,7 +28,7 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.namesrv.DeleteTopicInNamesrvRequestHeader;
 import io.apogeemq.remoting.protocol.topic.CreateTopicRequestHeader;
-import io.apogeemq.remoting.protocol.topic.DeleteTopicRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.protocol.user.AclInfo;
 import io.apogeemq.remoting.protocol.user.AclRequestHeader;
 import io.apogeemq.remoting.protocol.user.UserInfo;
@@ -213,8 +213,7 @@ class RequestWalkTest {
                 broker,
                 owner,
                 RemotingCommand.request(
-                        RequestCode.DELETE_TOPIC_IN_BROKER,
-                        new DeleteTopicRequestHeader("drafts")));
+                        RequestCode.DELETE_TOPIC_IN_BROKER, new TopicHeader("drafts")));
         await().atMost(PATIENCE).until(() -> !hasRoute("drafts"));
         succeeds(
                 nameServer,

@@ -9,8 +9,8 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
-import io.apogeemq.remoting.protocol.offset.GetMinOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.offset.QueueHeader;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -151,8 +151,7 @@ final class Operator {
         return ask(
                         broker,
                         RemotingCommand.request(
-                                RequestCode.GET_MIN_OFFSET,
-                                new GetMinOffsetRequestHeader(Producers.TOPIC, 0)))
+                                RequestCode.GET_MIN_OFFSET, new QueueHeader(Producers.TOPIC, 0)))
                 .map(it -> it.fields().requireLong("offset"))
                 .orElse(0L);
     }

@@ -15,26 +15,24 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.protocol.DataVersion;
-import io.apogeemq.remoting.protocol.namesrv.AddWritePermOfBrokerRequestHeader;
+import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
 import io.apogeemq.remoting.protocol.namesrv.BrokerMemberGroup;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import io.apogeemq.remoting.protocol.namesrv.DeleteTopicInNamesrvRequestHeader;
-import io.apogeemq.remoting.protocol.namesrv.GetBrokerMemberGroupRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.GetTopicsByClusterRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.protocol.namesrv.PutKvConfigRequestHeader;
-import io.apogeemq.remoting.protocol.namesrv.RegisterTopicRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.TopicList;
-import io.apogeemq.remoting.protocol.namesrv.WipeWritePermOfBrokerRequestHeader;
+import io.apogeemq.remoting.protocol.namesrv.WritePermRequestHeader;
+import io.apogeemq.remoting.protocol.register.BrokerAddressHeader;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
-import io.apogeemq.remoting.protocol.register.QueryDataVersionRequestHeader;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerBody;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerRequestHeader;
-import io.apogeemq.remoting.protocol.register.UnregisterBrokerRequestHeader;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.GetRouteInfoRequestHeader;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.server.PortUnavailable;
 import io.apogeemq.remoting.server.ProcessorTable;
 import java.io.IOException;
@@ -193,7 +191,7 @@ class NamesrvServerTest {
         namesrv.call(
                 stranger,
                 RequestCode.UNREGISTER_BROKER,
-                new UnregisterBrokerRequestHeader("b", MASTER.brokerAddr(), "C", 0),
+                new BrokerAddressHeader("b", MASTER.brokerAddr(), "C", 0),
                 new byte[0]);
 
         assertEquals(ResponseCode.SYSTEM_ERROR, atItsId.code());
@@ -313,7 +311,7 @@ class NamesrvServerTest {
         Answer answer =
                 namesrv.call(
                         RequestCode.UNREGISTER_BROKER,
-                        new UnregisterBrokerRequestHeader("b", MASTER.brokerAddr(), "C", 0));
+                        new BrokerAddressHeader("b", MASTER.brokerAddr(), "C", 0));
 
         assertEquals(ResponseCode.SUCCESS, answer.code());
         assertEquals(ResponseCode.TOPIC_NOT_EXIST, namesrv.route("a").code());
@@ -355,7 +353,7 @@ class NamesrvServerTest {
         return BrokerMemberGroup.fromJson(
                 namesrv.call(
                                 RequestCode.GET_BROKER_MEMBER_GROUP,
-                                new GetBrokerMemberGroupRequestHeader("C", brokerName))
+                                new BrokerNameHeader("C", brokerName))
                         .body());
     }
 
@@ -388,7 +386,7 @@ class NamesrvServerTest {
     private Answer queryVersion(RegisterBrokerRequestHeader broker, DataVersion version) {
         return namesrv.call(
                 RequestCode.QUERY_DATA_VERSION,
-                new QueryDataVersionRequestHeader(
+                new BrokerAddressHeader(
                         broker.brokerName(), broker.brokerAddr(), "C", broker.brokerId()),
                 version.toJson());
     }
@@ -464,9 +462,7 @@ class NamesrvServerTest {
                 TopicRouteData.of(
                         List.of(new QueueData(brokerName, 2, 2, 4, 0)), List.<BrokerData>of());
         return namesrv.call(
-                RequestCode.REGISTER_TOPIC_IN_NAMESRV,
-                new RegisterTopicRequestHeader(topic),
-                route.toJson());
+                RequestCode.REGISTER_TOPIC_IN_NAMESRV, new TopicHeader(topic), route.toJson());
     }
 
     @Test
@@ -475,15 +471,12 @@ class NamesrvServerTest {
 
         Answer wiped =
                 namesrv.call(
-                        RequestCode.WIPE_WRITE_PERM_OF_BROKER,
-                        new WipeWritePermOfBrokerRequestHeader("b"));
+                        RequestCode.WIPE_WRITE_PERM_OF_BROKER, new WritePermRequestHeader("b"));
         int whileClosed = namesrv.requireRoute("a").queueDatas().get(0).perm();
         namesrv.requireRegistered(MASTER, 1, "a", "b");
         int afterTheSameRegistration = namesrv.requireRoute("a").queueDatas().get(0).perm();
         Answer added =
-                namesrv.call(
-                        RequestCode.ADD_WRITE_PERM_OF_BROKER,
-                        new AddWritePermOfBrokerRequestHeader("b"));
+                namesrv.call(RequestCode.ADD_WRITE_PERM_OF_BROKER, new WritePermRequestHeader("b"));
 
         assertEquals("2", wiped.fields().get("wipeTopicCount"));
         assertEquals(4, whileClosed);

@@ -7,7 +7,7 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.group.ClientConnection;
 import io.apogeemq.remoting.protocol.group.ConnectedProducer;
 import io.apogeemq.remoting.protocol.group.ConsumerConnection;
-import io.apogeemq.remoting.protocol.group.GetConsumerConnectionListRequestHeader;
+import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.group.GetProducerConnectionListRequestHeader;
 import io.apogeemq.remoting.protocol.group.ProducerConnection;
 import io.apogeemq.remoting.protocol.group.ProducerTable;
@@ -37,7 +37,7 @@ final class ConnectionAdmin {
 
     /** Handles GET_CONSUMER_CONNECTION_LIST (203). */
     void consumers(RemotingCommand request, Reply reply) {
-        String name = GetConsumerConnectionListRequestHeader.read(request.fields()).consumerGroup();
+        String name = ConsumerGroupHeader.read(request.fields()).consumerGroup();
         ConsumerGroup group = consumers.find(name);
         if (!group.hasMembers()) {
             reply.fail(

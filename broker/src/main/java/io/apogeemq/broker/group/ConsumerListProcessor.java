@@ -8,7 +8,7 @@ import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.group.GetConsumerListByGroupRequestHeader;
+import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.group.GetConsumerListByGroupResponseBody;
 import io.apogeemq.remoting.protocol.heartbeat.CheckClientConfigBody;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
@@ -43,7 +43,7 @@ public final class ConsumerListProcessor {
 
     /** Handles GET_CONSUMER_LIST_BY_GROUP. Clients keep their queues if the list is empty. */
     public void list(RemotingCommand request, Reply reply) {
-        String group = GetConsumerListByGroupRequestHeader.read(request.fields()).consumerGroup();
+        String group = ConsumerGroupHeader.read(request.fields()).consumerGroup();
         List<String> clientIds = consumers.find(group).clientIds();
         if (clientIds.isEmpty()) {
             reply.fail(ResponseCode.SYSTEM_ERROR, "no consumer for this group, " + group);

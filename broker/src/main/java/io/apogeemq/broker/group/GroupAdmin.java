@@ -15,7 +15,7 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.group.DeleteSubscriptionGroupRequestHeader;
 import io.apogeemq.remoting.protocol.group.GetAllSubscriptionGroupRequestHeader;
 import io.apogeemq.remoting.protocol.group.GetAllSubscriptionGroupResponseHeader;
-import io.apogeemq.remoting.protocol.group.GetSubscriptionGroupConfigRequestHeader;
+import io.apogeemq.remoting.protocol.group.GroupHeader;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupList;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
@@ -142,7 +142,7 @@ final class GroupAdmin {
 
     /** Handles GET_SUBSCRIPTIONGROUP_CONFIG (352). */
     void show(RemotingCommand request, Reply reply) {
-        String name = GetSubscriptionGroupConfigRequestHeader.read(request.fields()).group();
+        String name = GroupHeader.read(request.fields()).group();
         SubscriptionGroupConfig group = groups.findOrNull(name);
         if (group == null) {
             reply.fail(

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.group.NotifyConsumerIdsChangedRequestHeader;
+import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -33,7 +33,7 @@ public final class RebalanceNotice implements ConsumerGroups.ChangeListener {
         if (group.isBroadcasting() || !isWanted || !enabled.getAsBoolean()) {
             return;
         }
-        var header = new NotifyConsumerIdsChangedRequestHeader(group.name());
+        var header = new ConsumerGroupHeader(group.name());
         for (ConsumerMember member : group.members()) {
             member.connection()
                     .oneway(

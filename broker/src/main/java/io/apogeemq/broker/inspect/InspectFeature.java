@@ -16,7 +16,7 @@ import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.protocol.group.GetConsumerConnectionListRequestHeader;
+import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.server.Reply;
 
 /** Tells tools why a group stands still, and which groups are in trouble. */
@@ -57,7 +57,7 @@ public final class InspectFeature {
         host.serve(
                 INSPECT_GROUP,
                 (request, reply) -> {
-                    var header = GetConsumerConnectionListRequestHeader.read(request.fields());
+                    var header = ConsumerGroupHeader.read(request.fields());
                     answer(reply, group.inspect(header.consumerGroup()));
                 },
                 Permission.group("consumerGroup", SUB, GET),

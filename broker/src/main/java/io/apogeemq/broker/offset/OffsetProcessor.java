@@ -10,12 +10,11 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.offset.GetEarliestMsgStoretimeRequestHeader;
 import io.apogeemq.remoting.protocol.offset.GetEarliestMsgStoretimeResponseHeader;
 import io.apogeemq.remoting.protocol.offset.GetMaxOffsetRequestHeader;
-import io.apogeemq.remoting.protocol.offset.GetMinOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.OffsetResponseHeader;
 import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.offset.QueueHeader;
 import io.apogeemq.remoting.protocol.offset.SearchOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.server.Reply;
@@ -218,7 +217,7 @@ public final class OffsetProcessor {
 
     /** Handles GET_MIN_OFFSET; an unknown queue begins at 0. */
     public void min(RemotingCommand request, Reply reply) {
-        var header = GetMinOffsetRequestHeader.read(request.fields());
+        var header = QueueHeader.read(request.fields());
         answer(reply, store.minOffset(header.topic(), header.queueId()));
     }
 
@@ -241,7 +240,7 @@ public final class OffsetProcessor {
 
     /** Handles GET_EARLIEST_MSG_STORETIME. */
     public void earliest(RemotingCommand request, Reply reply) {
-        var header = GetEarliestMsgStoretimeRequestHeader.read(request.fields());
+        var header = QueueHeader.read(request.fields());
         long first = store.minOffset(header.topic(), header.queueId());
         reply.send(
                 RemotingCommand.response(

@@ -5,12 +5,12 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.admin.QuerySubscriptionByConsumerRequestHeader;
-import io.apogeemq.remoting.protocol.admin.QueryTopicConsumeByWhoRequestHeader;
-import io.apogeemq.remoting.protocol.admin.QueryTopicsByConsumerRequestHeader;
 import io.apogeemq.remoting.protocol.admin.SubscriptionOfGroup;
+import io.apogeemq.remoting.protocol.group.GroupHeader;
 import io.apogeemq.remoting.protocol.group.GroupList;
+import io.apogeemq.remoting.protocol.group.GroupTopicHeader;
 import io.apogeemq.remoting.protocol.namesrv.TopicList;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.server.Reply;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +35,7 @@ final class ProgressAdmin {
 
     /** Handles QUERY_TOPIC_CONSUME_BY_WHO (300): connected groups, and those with offsets. */
     void groupsOfTopic(RemotingCommand request, Reply reply) {
-        String topic = QueryTopicConsumeByWhoRequestHeader.read(request.fields()).topic();
+        String topic = TopicHeader.read(request.fields()).topic();
         SortedSet<String> groups = consumers.groupsSubscribedTo(topic);
         groups.addAll(offsets.groupsOf(topic));
         reply.succeedWith(new GroupList(List.copyOf(groups)));
@@ -43,7 +43,7 @@ final class ProgressAdmin {
 
     /** Handles QUERY_TOPICS_BY_CONSUMER (343). */
     void topicsOfGroup(RemotingCommand request, Reply reply) {
-        String group = QueryTopicsByConsumerRequestHeader.read(request.fields()).group();
+        String group = GroupHeader.read(request.fields()).group();
         SortedSet<String> found = offsets.topicsOf(group);
         found.addAll(consumers.find(group).subscriptions().keySet());
         reply.succeedWith(new TopicList(List.copyOf(found), identity.address()));
@@ -51,7 +51,7 @@ final class ProgressAdmin {
 
     /** Handles QUERY_SUBSCRIPTION_BY_CONSUMER (345). */
     void subscription(RemotingCommand request, Reply reply) {
-        var header = QuerySubscriptionByConsumerRequestHeader.read(request.fields());
+        var header = GroupTopicHeader.read(request.fields());
         reply.succeedWith(
                 new SubscriptionOfGroup(
                         header.group(),

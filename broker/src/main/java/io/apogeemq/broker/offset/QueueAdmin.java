@@ -11,8 +11,8 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.ConsumeQueueEntries;
 import io.apogeemq.remoting.protocol.admin.QueryConsumeQueueRequestHeader;
-import io.apogeemq.remoting.protocol.admin.QueryConsumeTimeSpanRequestHeader;
 import io.apogeemq.remoting.protocol.admin.QueueTimeSpan;
+import io.apogeemq.remoting.protocol.group.GroupTopicHeader;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageReads;
@@ -55,7 +55,7 @@ final class QueueAdmin {
 
     /** Handles QUERY_CONSUME_TIME_SPAN (303). */
     void timeSpans(RemotingCommand request, Reply reply) {
-        var header = QueryConsumeTimeSpanRequestHeader.read(request.fields());
+        var header = GroupTopicHeader.read(request.fields());
         Optional<TopicConfig> topic = topics.find(header.topic());
         if (topic.isEmpty()) {
             reply.fail(ResponseCode.TOPIC_NOT_EXIST, "topic[" + header.topic() + "] not exist");

@@ -7,12 +7,12 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.DataVersion;
-import io.apogeemq.remoting.protocol.namesrv.RegisterTopicRequestHeader;
+import io.apogeemq.remoting.protocol.register.BrokerAddressHeader;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
-import io.apogeemq.remoting.protocol.register.QueryDataVersionRequestHeader;
 import io.apogeemq.remoting.protocol.register.QueryDataVersionResponseHeader;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerBody;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -169,7 +169,7 @@ final class NamesrvLink {
         RemotingCommand request =
                 RemotingCommand.request(
                         RequestCode.QUERY_DATA_VERSION,
-                        new QueryDataVersionRequestHeader(
+                        new BrokerAddressHeader(
                                 identity.brokerName(),
                                 identity.address(),
                                 identity.clusterName(),
@@ -314,7 +314,7 @@ final class NamesrvLink {
         RemotingCommand request =
                 RemotingCommand.request(
                         RequestCode.REGISTER_TOPIC_IN_NAMESRV,
-                        new RegisterTopicRequestHeader(topic),
+                        new TopicHeader(topic),
                         body.topic(topic));
         call(request, this::changeAnswered);
     }

@@ -10,7 +10,7 @@ import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Machine;
-import io.apogeemq.remoting.protocol.register.UnregisterBrokerRequestHeader;
+import io.apogeemq.remoting.protocol.register.BrokerAddressHeader;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
@@ -201,7 +201,7 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
         RemotingCommand request =
                 RemotingCommand.request(
                         RequestCode.UNREGISTER_BROKER,
-                        new UnregisterBrokerRequestHeader(
+                        new BrokerAddressHeader(
                                 identity.brokerName(),
                                 identity.address(),
                                 identity.clusterName(),

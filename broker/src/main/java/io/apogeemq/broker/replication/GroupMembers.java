@@ -8,9 +8,9 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
 import io.apogeemq.remoting.protocol.namesrv.BrokerMemberGroup;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
-import io.apogeemq.remoting.protocol.namesrv.GetBrokerMemberGroupRequestHeader;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import java.io.IOException;
 import java.time.Duration;
@@ -86,8 +86,7 @@ public final class GroupMembers {
         RemotingCommand request =
                 RemotingCommand.request(
                         RequestCode.GET_BROKER_MEMBER_GROUP,
-                        new GetBrokerMemberGroupRequestHeader(
-                                identity.clusterName(), identity.brokerName()));
+                        new BrokerNameHeader(identity.clusterName(), identity.brokerName()));
         RemotingCommand response;
         try {
             response = calls.call(nameServer, request);

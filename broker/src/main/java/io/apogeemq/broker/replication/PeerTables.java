@@ -9,8 +9,8 @@ import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.remoting.protocol.replica.TableVersions;
-import io.apogeemq.remoting.protocol.topic.GetTopicStatsInfoRequestHeader;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.protocol.topic.TopicStatsTable;
 import java.io.IOException;
 import java.util.HashMap;
@@ -66,10 +66,7 @@ final class PeerTables {
         Map<String, SortedMap<Integer, Long>> byTopic = new HashMap<>();
         for (String topic : topics.topics().keySet()) {
             Optional<byte[]> stats =
-                    find(
-                            master,
-                            RequestCode.GET_TOPIC_STATS_INFO,
-                            new GetTopicStatsInfoRequestHeader(topic));
+                    find(master, RequestCode.GET_TOPIC_STATS_INFO, new TopicHeader(topic));
             if (stats.isEmpty()) {
                 continue; // deleted meanwhile
             }

@@ -13,13 +13,12 @@ import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.namesrv.TopicList;
 import io.apogeemq.remoting.protocol.topic.CreateTopicRequestHeader;
-import io.apogeemq.remoting.protocol.topic.DeleteTopicRequestHeader;
 import io.apogeemq.remoting.protocol.topic.GetAllTopicConfigResponseHeader;
 import io.apogeemq.remoting.protocol.topic.GetTopicConfigRequestHeader;
-import io.apogeemq.remoting.protocol.topic.GetTopicStatsInfoRequestHeader;
 import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
 import io.apogeemq.remoting.protocol.topic.TopicConfigList;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.protocol.topic.TopicOffset;
 import io.apogeemq.remoting.protocol.topic.TopicStatsTable;
 import io.apogeemq.remoting.server.Reply;
@@ -193,7 +192,7 @@ public final class TopicProcessor {
     /**
      * Handles DELETE_TOPIC_IN_BROKER. */
     public void delete(RemotingCommand request, Reply reply) {
-        String topic = DeleteTopicRequestHeader.read(request.fields()).topic();
+        String topic = TopicHeader.read(request.fields()).topic();
         requireNotReserved(topic);
         confirmations.requireReplicas();
         answerWhenRegistered(deletions.delete(topic, confirmations, admin), reply);
@@ -224,8 +223,7 @@ public final class TopicProcessor {
 
     /** Handles GET_TOPIC_STATS_INFO. */
     public void stats(RemotingCommand request, Reply reply) {
-        TopicConfig topic =
-                requireTopic(GetTopicStatsInfoRequestHeader.read(request.fields()).topic());
+        TopicConfig topic = requireTopic(TopicHeader.read(request.fields()).topic());
         String name = topic.topicName();
         SortedMap<MessageQueue, TopicOffset> offsets = new TreeMap<>();
         int queues = Math.max(topic.readQueueNums(), topic.writeQueueNums());

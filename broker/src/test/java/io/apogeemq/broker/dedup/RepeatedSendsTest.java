@@ -21,7 +21,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.send.RecallMessageRequestHeader;
-import io.apogeemq.remoting.protocol.topic.DeleteTopicRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
@@ -324,9 +324,7 @@ class RepeatedSendsTest {
         Map<String, String> timed = send(BY_ID, 0, "UNIQ_KEY=b" + TIMED);
         Map<String, String> delayed = send(BY_ID, 0, "UNIQ_KEY=c DELAY=18");
 
-        receipt(
-                broker.call(
-                        RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicRequestHeader(BY_ID)));
+        receipt(broker.call(RequestCode.DELETE_TOPIC_IN_BROKER, new TopicHeader(BY_ID)));
         receipt(setTopic(broker, BY_ID, "+dedup.window=10m"));
 
         assertNotEquals(plain, send(BY_ID, 0, "UNIQ_KEY=a"));

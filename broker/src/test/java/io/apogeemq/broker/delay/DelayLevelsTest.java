@@ -9,7 +9,7 @@ import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.protocol.topic.DeleteTopicRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -140,7 +140,7 @@ class DelayLevelsTest {
             broker.createTopic("There", 1, 6);
             broker.send("Gone", 0, "DELAY\0011\2");
             broker.send("There", 0, "DELAY\0011\2");
-            broker.call(RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicRequestHeader("Gone"));
+            broker.call(RequestCode.DELETE_TOPIC_IN_BROKER, new TopicHeader("Gone"));
             broker.awaitVisible("There", 0, 1);
 
             broker.createTopic("Gone", 1, 6);

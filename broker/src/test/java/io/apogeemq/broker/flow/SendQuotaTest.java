@@ -12,7 +12,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.FrameEncoder;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.topic.DeleteTopicRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -194,7 +194,7 @@ class SendQuotaTest {
         var send = calls.send("T", 1, 8);
         calls.awaitWaiting(1);
 
-        broker.call(RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicRequestHeader("T"));
+        broker.call(RequestCode.DELETE_TOPIC_IN_BROKER, new TopicHeader("T"));
 
         assertEquals(ResponseCode.TOPIC_NOT_EXIST, get(send).code());
     }

@@ -18,7 +18,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.protocol.group.GetConsumerListByGroupRequestHeader;
+import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.group.GetConsumerListByGroupResponseBody;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentRequestBody;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentResponseBody;
@@ -261,9 +261,7 @@ class GroupRequestsTest {
 
     private List<String> members(String group) {
         Answer answer =
-                broker.call(
-                        RequestCode.GET_CONSUMER_LIST_BY_GROUP,
-                        new GetConsumerListByGroupRequestHeader(group));
+                broker.call(RequestCode.GET_CONSUMER_LIST_BY_GROUP, new ConsumerGroupHeader(group));
         return GetConsumerListByGroupResponseBody.fromJson(answer.body()).consumerIdList();
     }
 

@@ -17,7 +17,7 @@ import io.apogeemq.remoting.protocol.lag.LagReport;
 import io.apogeemq.remoting.protocol.lag.OffsetMove;
 import io.apogeemq.remoting.protocol.lag.OffsetMoves;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
-import io.apogeemq.remoting.protocol.topic.DeleteTopicRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.store.RefusingFiles;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -167,7 +167,7 @@ class LagTest {
         group.fill("T", 0, 4);
         group.commit("T", 0, 1);
 
-        group.ask(RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicRequestHeader("T"));
+        group.ask(RequestCode.DELETE_TOPIC_IN_BROKER, new TopicHeader("T"));
         assertEquals(List.of(), group.report().topics());
         broker.createTopic("T", 1, 6);
         broker.send("T", 0);

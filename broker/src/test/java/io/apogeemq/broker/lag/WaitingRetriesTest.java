@@ -9,7 +9,7 @@ import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.protocol.lag.Lag;
-import io.apogeemq.remoting.protocol.topic.DeleteTopicRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.store.RefusingFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -139,8 +139,7 @@ class WaitingRetriesTest {
         fail(billing, 3, ONE_HOUR);
         awaitWaitingAndReady(billing, 3, 0);
 
-        billing.ask(
-                RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicRequestHeader("%RETRY%billing"));
+        billing.ask(RequestCode.DELETE_TOPIC_IN_BROKER, new TopicHeader("%RETRY%billing"));
         fail(billing, 1, ONE_HOUR);
 
         awaitWaitingAndReady(billing, 1, 0);

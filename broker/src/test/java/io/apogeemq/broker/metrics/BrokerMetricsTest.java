@@ -21,7 +21,7 @@ import io.apogeemq.remoting.protocol.group.DeleteSubscriptionGroupRequestHeader;
 import io.apogeemq.remoting.protocol.lag.Lag;
 import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
-import io.apogeemq.remoting.protocol.topic.DeleteTopicRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -203,7 +203,7 @@ class BrokerMetricsTest {
         }
         assertFalse(scrape().namesWith("topic=T", "consumer_group=CG").isEmpty());
 
-        group.ask(RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicRequestHeader("T"));
+        group.ask(RequestCode.DELETE_TOPIC_IN_BROKER, new TopicHeader("T"));
         assertEquals(List.of(), scrape().namesWith("topic=T"));
         assertEquals(1, scrape().value(LAG, "consumer_group=CG"));
 

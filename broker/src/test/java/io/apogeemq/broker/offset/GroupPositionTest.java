@@ -25,8 +25,8 @@ import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
 import io.apogeemq.remoting.protocol.heartbeat.HeartbeatData;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
-import io.apogeemq.remoting.protocol.offset.GetMinOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.offset.QueueHeader;
 import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import io.apogeemq.remoting.server.ConnectionListener;
@@ -485,9 +485,7 @@ class GroupPositionTest {
         }
 
         private void roundTrip() {
-            call(
-                    RemotingCommand.request(
-                            RequestCode.GET_MIN_OFFSET, new GetMinOffsetRequestHeader("T", 0)));
+            call(RemotingCommand.request(RequestCode.GET_MIN_OFFSET, new QueueHeader("T", 0)));
         }
 
         Answer call(RemotingCommand request) {

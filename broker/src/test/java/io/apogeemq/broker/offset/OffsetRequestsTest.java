@@ -10,9 +10,8 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetBody;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
-import io.apogeemq.remoting.protocol.offset.GetEarliestMsgStoretimeRequestHeader;
-import io.apogeemq.remoting.protocol.offset.GetMinOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.offset.QueueHeader;
 import io.apogeemq.remoting.protocol.offset.SearchOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.SearchOffsetRequestHeader.Boundary;
 import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
@@ -138,7 +137,7 @@ class OffsetRequestsTest {
     void returnsTheOffsetRangeOfAQueue() {
         assertEquals(MESSAGES, broker.maxOffset("T", 0));
         assertEquals(0, broker.maxOffset("unknown", 0));
-        Answer min = broker.call(RequestCode.GET_MIN_OFFSET, new GetMinOffsetRequestHeader("T", 0));
+        Answer min = broker.call(RequestCode.GET_MIN_OFFSET, new QueueHeader("T", 0));
         assertEquals(0, min.number("offset"));
     }
 
@@ -147,15 +146,11 @@ class OffsetRequestsTest {
         assertEquals(0, search(0));
         assertEquals(MESSAGES, search(System.currentTimeMillis() + 3_600_000));
         Answer earliest =
-                broker.call(
-                        RequestCode.GET_EARLIEST_MSG_STORETIME,
-                        new GetEarliestMsgStoretimeRequestHeader("T", 0));
+                broker.call(RequestCode.GET_EARLIEST_MSG_STORETIME, new QueueHeader("T", 0));
         assertTrue(earliest.number("timestamp") > 0);
         assertEquals(
                 -1,
-                broker.call(
-                                RequestCode.GET_EARLIEST_MSG_STORETIME,
-                                new GetEarliestMsgStoretimeRequestHeader("T", 1))
+                broker.call(RequestCode.GET_EARLIEST_MSG_STORETIME, new QueueHeader("T", 1))
                         .number("timestamp"));
     }
 

@@ -9,7 +9,7 @@ import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.protocol.topic.DeleteTopicRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.protocol.transaction.ListTransactionsRequestHeader;
 import io.apogeemq.remoting.protocol.transaction.OpenTransaction;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
@@ -113,9 +113,7 @@ class ChangedTargetTest {
     }
 
     private void recreateTopic() {
-        Answer deleted =
-                broker.call(
-                        RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicRequestHeader(TOPIC));
+        Answer deleted = broker.call(RequestCode.DELETE_TOPIC_IN_BROKER, new TopicHeader(TOPIC));
         assertEquals(ResponseCode.SUCCESS, deleted.code());
         broker.createTopic(TOPIC, 8, 6);
     }

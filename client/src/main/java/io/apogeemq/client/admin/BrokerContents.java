@@ -20,10 +20,10 @@ import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.query.ViewMessageRequestHeader;
 import io.apogeemq.remoting.protocol.timer.TimerCheckpoint;
 import io.apogeemq.remoting.protocol.topic.GetTopicConfigRequestHeader;
-import io.apogeemq.remoting.protocol.topic.GetTopicStatsInfoRequestHeader;
 import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
 import io.apogeemq.remoting.protocol.topic.TopicConfigList;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.protocol.topic.TopicOffset;
 import io.apogeemq.remoting.protocol.topic.TopicStatsTable;
 import io.apogeemq.remoting.protocol.topic.TopicSummaries;
@@ -171,7 +171,7 @@ public final class BrokerContents {
                 ask(
                         "queues of '" + topic + "'",
                         RequestCode.GET_TOPIC_STATS_INFO,
-                        new GetTopicStatsInfoRequestHeader(topic));
+                        new TopicHeader(topic));
         return TopicStatsTable.fromJson(answer.body()).offsetTable();
     }
 

@@ -5,8 +5,8 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.offset.GetEarliestMsgStoretimeRequestHeader;
 import io.apogeemq.remoting.protocol.offset.GetEarliestMsgStoretimeResponseHeader;
+import io.apogeemq.remoting.protocol.offset.QueueHeader;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import io.apogeemq.remoting.protocol.redrive.RedriveList;
 import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
@@ -83,8 +83,7 @@ public final class DeadLetters {
                                         address,
                                         RemotingCommand.request(
                                                 RequestCode.GET_EARLIEST_MSG_STORETIME,
-                                                new GetEarliestMsgStoretimeRequestHeader(
-                                                        queue.topic(), queue.queueId())))
+                                                new QueueHeader(queue.topic(), queue.queueId())))
                                 .fields())
                 .timestamp();
     }

@@ -21,10 +21,10 @@ import io.apogeemq.remoting.protocol.admin.ResetOffsetBody;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.group.ClientConnection;
 import io.apogeemq.remoting.protocol.group.ConsumerConnection;
+import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.group.DeleteSubscriptionGroupRequestHeader;
-import io.apogeemq.remoting.protocol.group.GetConsumerConnectionListRequestHeader;
 import io.apogeemq.remoting.protocol.group.GetProducerConnectionListRequestHeader;
-import io.apogeemq.remoting.protocol.group.GetSubscriptionGroupConfigRequestHeader;
+import io.apogeemq.remoting.protocol.group.GroupHeader;
 import io.apogeemq.remoting.protocol.group.ProducerConnection;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.pop.RequestMode;
@@ -197,8 +197,7 @@ public final class Groups {
                                             brokerAddress,
                                             RemotingCommand.request(
                                                     RequestCode.GET_CONSUMER_CONNECTION_LIST,
-                                                    new GetConsumerConnectionListRequestHeader(
-                                                            group)))
+                                                    new ConsumerGroupHeader(group)))
                                     .body()));
         } catch (BrokerRefusedException e) {
             if (e.code() == ResponseCode.CONSUMER_NOT_ONLINE) {
@@ -293,8 +292,7 @@ public final class Groups {
                         "the settings of group '" + group + "'",
                         brokerAddress,
                         RemotingCommand.request(
-                                RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG,
-                                new GetSubscriptionGroupConfigRequestHeader(group)))
+                                RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG, new GroupHeader(group)))
                 .map(answer -> SubscriptionGroupConfigJson.fromJson(answer.body()));
     }
 

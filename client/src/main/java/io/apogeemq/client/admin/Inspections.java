@@ -8,7 +8,7 @@ import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
 import io.apogeemq.remoting.protocol.admin.GetConsumerRunningInfoRequestHeader;
-import io.apogeemq.remoting.protocol.group.GetConsumerConnectionListRequestHeader;
+import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
 import io.apogeemq.remoting.protocol.guard.AccessState;
 import io.apogeemq.remoting.protocol.guard.Identity;
@@ -130,7 +130,7 @@ public final class Inspections {
                         "the inspection of group '" + group + "'",
                         brokerAddress,
                         RequestCode.INSPECT_GROUP,
-                        new GetConsumerConnectionListRequestHeader(group)));
+                        new ConsumerGroupHeader(group)));
     }
 
     /** All groups with their pauses. A RocketMQ broker that is asked for a single group creates it. */

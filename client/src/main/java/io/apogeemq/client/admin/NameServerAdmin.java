@@ -4,12 +4,11 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.PropertiesText;
-import io.apogeemq.remoting.protocol.namesrv.AddWritePermOfBrokerRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.AddWritePermOfBrokerResponseHeader;
-import io.apogeemq.remoting.protocol.namesrv.DeleteKvConfigRequestHeader;
+import io.apogeemq.remoting.protocol.namesrv.KvKeyHeader;
 import io.apogeemq.remoting.protocol.namesrv.PutKvConfigRequestHeader;
-import io.apogeemq.remoting.protocol.namesrv.WipeWritePermOfBrokerRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.WipeWritePermOfBrokerResponseHeader;
+import io.apogeemq.remoting.protocol.namesrv.WritePermRequestHeader;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -70,7 +69,7 @@ public final class NameServerAdmin {
                 "the deletion of key '" + key + "'",
                 address,
                 RequestCode.DELETE_KV_CONFIG,
-                new DeleteKvConfigRequestHeader(namespace, key));
+                new KvKeyHeader(namespace, key));
     }
 
     /**
@@ -84,7 +83,7 @@ public final class NameServerAdmin {
                         "closing broker '" + brokerName + "' in the routes",
                         address,
                         RequestCode.WIPE_WRITE_PERM_OF_BROKER,
-                        new WipeWritePermOfBrokerRequestHeader(brokerName));
+                        new WritePermRequestHeader(brokerName));
         return WipeWritePermOfBrokerResponseHeader.read(answer.fields()).wipeTopicCount();
     }
 
@@ -99,7 +98,7 @@ public final class NameServerAdmin {
                         "opening broker '" + brokerName + "' in the routes",
                         address,
                         RequestCode.ADD_WRITE_PERM_OF_BROKER,
-                        new AddWritePermOfBrokerRequestHeader(brokerName));
+                        new WritePermRequestHeader(brokerName));
         return AddWritePermOfBrokerResponseHeader.read(answer.fields()).addTopicCount();
     }
 

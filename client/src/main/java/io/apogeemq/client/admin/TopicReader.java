@@ -12,8 +12,8 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.offset.GetMaxOffsetRequestHeader;
-import io.apogeemq.remoting.protocol.offset.GetMinOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.OffsetResponseHeader;
+import io.apogeemq.remoting.protocol.offset.QueueHeader;
 import io.apogeemq.remoting.protocol.offset.SearchOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.pull.PullMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pull.PullMessageResponseHeader;
@@ -87,8 +87,7 @@ public final class TopicReader {
                 "the first offset of " + words(queue),
                 queue,
                 RemotingCommand.request(
-                        RequestCode.GET_MIN_OFFSET,
-                        new GetMinOffsetRequestHeader(topic, queue.queueId())));
+                        RequestCode.GET_MIN_OFFSET, new QueueHeader(topic, queue.queueId())));
     }
 
     /** The maximum offset, which the next message will get. */

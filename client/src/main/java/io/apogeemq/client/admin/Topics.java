@@ -8,19 +8,17 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.admin.QueryTopicConsumeByWhoRequestHeader;
 import io.apogeemq.remoting.protocol.group.GroupList;
 import io.apogeemq.remoting.protocol.namesrv.DeleteTopicInNamesrvRequestHeader;
-import io.apogeemq.remoting.protocol.namesrv.GetKvConfigRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.GetKvConfigResponseHeader;
+import io.apogeemq.remoting.protocol.namesrv.KvKeyHeader;
 import io.apogeemq.remoting.protocol.namesrv.PutKvConfigRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.TopicList;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.GetRouteInfoRequestHeader;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.protocol.topic.CreateTopicRequestHeader;
-import io.apogeemq.remoting.protocol.topic.DeleteTopicRequestHeader;
-import io.apogeemq.remoting.protocol.topic.GetTopicStatsInfoRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.protocol.topic.TopicOffset;
 import io.apogeemq.remoting.protocol.topic.TopicStatsTable;
 import java.util.LinkedHashMap;
@@ -148,7 +146,7 @@ public final class Topics {
                 "deletion of topic '" + topic + "'",
                 brokerAddress,
                 RemotingCommand.request(
-                        RequestCode.DELETE_TOPIC_IN_BROKER, new DeleteTopicRequestHeader(topic)));
+                        RequestCode.DELETE_TOPIC_IN_BROKER, new TopicHeader(topic)));
     }
 
     /**
@@ -221,7 +219,7 @@ public final class Topics {
                                             addressOf(broker),
                                             RemotingCommand.request(
                                                     RequestCode.GET_TOPIC_STATS_INFO,
-                                                    new GetTopicStatsInfoRequestHeader(topic)))
+                                                    new TopicHeader(topic)))
                                     .body());
             queues.putAll(part.offsetTable());
             putTps += part.topicPutTps();
@@ -242,8 +240,7 @@ public final class Topics {
     public SortedSet<String> groupsOn(String brokerAddress, String topic) {
         var request =
                 RemotingCommand.request(
-                        RequestCode.QUERY_TOPIC_CONSUME_BY_WHO,
-                        new QueryTopicConsumeByWhoRequestHeader(topic));
+                        RequestCode.QUERY_TOPIC_CONSUME_BY_WHO, new TopicHeader(topic));
         byte[] body =
                 calls.ask("the groups of topic '" + topic + "'", brokerAddress, request).body();
         return new TreeSet<>(GroupList.fromJson(body).groupList());
@@ -286,7 +283,7 @@ public final class Topics {
                         () ->
                                 RemotingCommand.request(
                                         RequestCode.GET_KV_CONFIG,
-                                        new GetKvConfigRequestHeader(ORDER_NAMESPACE, topic)));
+                                        new KvKeyHeader(ORDER_NAMESPACE, topic)));
         try {
             if (response.code() == ResponseCode.QUERY_NOT_FOUND) {
                 return "";

@@ -9,7 +9,7 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.group.GetConsumerListByGroupRequestHeader;
+import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.group.GetConsumerListByGroupResponseBody;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import java.util.HashMap;
@@ -79,8 +79,7 @@ final class BrokerGroupView implements GroupView {
                         .orElseGet(() -> broker.brokerAddrs().values().iterator().next());
         RemotingCommand request =
                 RemotingCommand.request(
-                        RequestCode.GET_CONSUMER_LIST_BY_GROUP,
-                        new GetConsumerListByGroupRequestHeader(group));
+                        RequestCode.GET_CONSUMER_LIST_BY_GROUP, new ConsumerGroupHeader(group));
         return connections
                 .call(address, request, connections.requestTimeout())
                 .thenApply(BrokerGroupView::members);

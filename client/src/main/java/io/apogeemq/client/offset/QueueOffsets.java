@@ -8,8 +8,8 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.offset.GetMaxOffsetRequestHeader;
-import io.apogeemq.remoting.protocol.offset.GetMinOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.OffsetResponseHeader;
+import io.apogeemq.remoting.protocol.offset.QueueHeader;
 import io.apogeemq.remoting.protocol.offset.SearchOffsetRequestHeader;
 import java.util.concurrent.CompletableFuture;
 
@@ -31,7 +31,7 @@ public final class QueueOffsets {
                 queue,
                 "min offset of " + queue,
                 RequestCode.GET_MIN_OFFSET,
-                new GetMinOffsetRequestHeader(queue.topic(), queue.queueId()));
+                new QueueHeader(queue.topic(), queue.queueId()));
     }
 
     /** The offset the next message will get. */

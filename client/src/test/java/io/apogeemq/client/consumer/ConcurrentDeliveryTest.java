@@ -8,7 +8,7 @@ import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.group.NotifyConsumerIdsChangedRequestHeader;
+import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
 import java.util.List;
 import java.util.Set;
@@ -115,7 +115,7 @@ class ConcurrentDeliveryTest {
         broker.tellAll(
                 RemotingCommand.request(
                         RequestCode.NOTIFY_CONSUMER_IDS_CHANGED,
-                        new NotifyConsumerIdsChangedRequestHeader("billing")));
+                        new ConsumerGroupHeader("billing")));
         await().until(() -> !consumer.progress().containsKey(queue1));
         mayPass.countDown();
         consumer.close();

@@ -17,7 +17,7 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.group.NotifyConsumerIdsChangedRequestHeader;
+import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.pull.PullMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pull.PullMessageResponseHeader;
 import io.apogeemq.remoting.protocol.pull.PullSysFlag;
@@ -354,7 +354,7 @@ class PushConsumerTest {
             broker.tellAll(
                     RemotingCommand.request(
                             RequestCode.NOTIFY_CONSUMER_IDS_CHANGED,
-                            new NotifyConsumerIdsChangedRequestHeader("billing")));
+                            new ConsumerGroupHeader("billing")));
 
             await().untilAsserted(() -> assertEquals(Set.of(0, 1), heldQueueIds(consumer)));
             await().until(() -> broker.events.contains("commit 3=0"));

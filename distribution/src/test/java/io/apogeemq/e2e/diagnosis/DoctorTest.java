@@ -21,9 +21,9 @@ import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.e2e.replication.BrokerGroup;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.namesrv.RegisterTopicRequestHeader;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.server.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -168,7 +168,7 @@ class DoctorTest {
             RemotingCommand register =
                     RemotingCommand.request(
                             RequestCode.REGISTER_TOPIC_IN_NAMESRV,
-                            new RegisterTopicRequestHeader("Ghost"),
+                            new TopicHeader("Ghost"),
                             ghost.toJson());
             both.admin().connections().oneway(second.nameServers(), register);
             assertSays(

@@ -12,7 +12,7 @@ import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.topic.CreateTopicRequestHeader;
-import io.apogeemq.remoting.protocol.topic.GetTopicStatsInfoRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.protocol.topic.TopicOffset;
 import io.apogeemq.remoting.protocol.topic.TopicStatsTable;
 import java.time.Duration;
@@ -71,7 +71,7 @@ final class BrokerAdmin {
     }
 
     long messageCount(String topic) {
-        var header = new GetTopicStatsInfoRequestHeader(topic);
+        var header = new TopicHeader(topic);
         Answer answer = ask(RemotingCommand.request(RequestCode.GET_TOPIC_STATS_INFO, header));
         if (answer.code() == ResponseCode.TOPIC_NOT_EXIST) {
             return 0;

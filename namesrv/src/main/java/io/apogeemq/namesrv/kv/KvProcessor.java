@@ -3,10 +3,9 @@ package io.apogeemq.namesrv.kv;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.namesrv.DeleteKvConfigRequestHeader;
-import io.apogeemq.remoting.protocol.namesrv.GetKvConfigRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.GetKvConfigResponseHeader;
 import io.apogeemq.remoting.protocol.namesrv.GetKvListByNamespaceRequestHeader;
+import io.apogeemq.remoting.protocol.namesrv.KvKeyHeader;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.protocol.namesrv.PutKvConfigRequestHeader;
 import io.apogeemq.remoting.server.Reply;
@@ -46,7 +45,7 @@ public final class KvProcessor {
 
     /** GET_KV_CONFIG (101). */
     public void get(RemotingCommand request, Reply reply) {
-        GetKvConfigRequestHeader header = GetKvConfigRequestHeader.read(request.fields());
+        KvKeyHeader header = KvKeyHeader.read(request.fields());
         Optional<String> value = configs.value(header.namespace(), header.key());
         reply.send(
                 value.isPresent()
@@ -65,7 +64,7 @@ public final class KvProcessor {
 
     /** DELETE_KV_CONFIG (102); succeeds if there is no such entry. */
     public void delete(RemotingCommand request, Reply reply) {
-        DeleteKvConfigRequestHeader header = DeleteKvConfigRequestHeader.read(request.fields());
+        KvKeyHeader header = KvKeyHeader.read(request.fields());
         change(() -> configs.delete(header.namespace(), header.key()));
         log.info("kv config deleted namespace={} key={}", header.namespace(), header.key());
         reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));

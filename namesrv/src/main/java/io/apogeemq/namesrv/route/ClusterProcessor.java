@@ -2,8 +2,8 @@ package io.apogeemq.namesrv.route;
 
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
 import io.apogeemq.remoting.protocol.namesrv.BrokerMemberGroup;
-import io.apogeemq.remoting.protocol.namesrv.GetBrokerMemberGroupRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,8 +32,7 @@ public final class ClusterProcessor {
 
     /** GET_BROKER_MEMBER_GROUP (901); an unknown group has no members. */
     public void memberGroup(RemotingCommand request, Reply reply) {
-        GetBrokerMemberGroupRequestHeader header =
-                GetBrokerMemberGroupRequestHeader.read(request.fields());
+        BrokerNameHeader header = BrokerNameHeader.read(request.fields());
         SortedMap<Long, String> members =
                 routes.snapshot()
                         .group(header.brokerName())

@@ -3,8 +3,8 @@ package io.apogeemq.namesrv.route;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.DataVersion;
+import io.apogeemq.remoting.protocol.register.BrokerAddressHeader;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
-import io.apogeemq.remoting.protocol.register.QueryDataVersionRequestHeader;
 import io.apogeemq.remoting.protocol.register.QueryDataVersionResponseHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
@@ -33,7 +33,7 @@ public final class LivenessProcessor {
 
     /** QUERY_DATA_VERSION (322): whether the broker has to register its topics again. */
     public void queryDataVersion(RemotingCommand request, Reply reply) {
-        QueryDataVersionRequestHeader header = QueryDataVersionRequestHeader.read(request.fields());
+        BrokerAddressHeader header = BrokerAddressHeader.read(request.fields());
         if (!request.body().isReadable()) {
             throw new RequestRefused(
                     ResponseCode.INVALID_PARAMETER,

@@ -7,10 +7,10 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
+import io.apogeemq.remoting.protocol.register.BrokerAddressHeader;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerBody;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerRequestHeader;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerResponseHeader;
-import io.apogeemq.remoting.protocol.register.UnregisterBrokerRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
 import java.time.Duration;
@@ -275,7 +275,7 @@ public final class RegisterProcessor {
 
     /** UNREGISTER_BROKER (104). */
     public void unregister(RemotingCommand request, Reply reply) {
-        UnregisterBrokerRequestHeader header = UnregisterBrokerRequestHeader.read(request.fields());
+        BrokerAddressHeader header = BrokerAddressHeader.read(request.fields());
         BrokerAddress address = new BrokerAddress(header.clusterName(), header.brokerAddr());
         boolean isOwn = routes.isRegisteredOver(reply.connection(), address);
         if (isOwn && routes.remove(address, header.brokerName())) {

@@ -2,14 +2,13 @@ package io.apogeemq.namesrv.route;
 
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.namesrv.AddWritePermOfBrokerRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.AddWritePermOfBrokerResponseHeader;
 import io.apogeemq.remoting.protocol.namesrv.DeleteTopicInNamesrvRequestHeader;
-import io.apogeemq.remoting.protocol.namesrv.RegisterTopicRequestHeader;
-import io.apogeemq.remoting.protocol.namesrv.WipeWritePermOfBrokerRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.WipeWritePermOfBrokerResponseHeader;
+import io.apogeemq.remoting.protocol.namesrv.WritePermRequestHeader;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
 import java.util.List;
@@ -68,7 +67,7 @@ public final class RouteAdminProcessor {
 
     /** REGISTER_TOPIC_IN_NAMESRV (217). */
     public void registerTopic(RemotingCommand request, Reply reply) {
-        String topic = RegisterTopicRequestHeader.read(request.fields()).topic();
+        String topic = TopicHeader.read(request.fields()).topic();
         List<QueueData> queues = BodyReading.read(request, TopicRouteData::fromJson).queueDatas();
         for (QueueData here : queues) {
             if (routes.snapshot().group(here.brokerName()).isEmpty()) {
@@ -94,7 +93,7 @@ public final class RouteAdminProcessor {
 
     /** WIPE_WRITE_PERM_OF_BROKER (205). */
     public void wipeWritePermission(RemotingCommand request, Reply reply) {
-        String brokerName = WipeWritePermOfBrokerRequestHeader.read(request.fields()).brokerName();
+        String brokerName = WritePermRequestHeader.read(request.fields()).brokerName();
         int topics = setClosedForWriting(brokerName, true);
         reply.send(
                 RemotingCommand.response(
@@ -105,7 +104,7 @@ public final class RouteAdminProcessor {
 
     /** ADD_WRITE_PERM_OF_BROKER (327). */
     public void addWritePermission(RemotingCommand request, Reply reply) {
-        String brokerName = AddWritePermOfBrokerRequestHeader.read(request.fields()).brokerName();
+        String brokerName = WritePermRequestHeader.read(request.fields()).brokerName();
         int topics = setClosedForWriting(brokerName, false);
         reply.send(
                 RemotingCommand.response(

@@ -27,27 +27,24 @@ import io.apogeemq.remoting.protocol.controller.MasterHeader;
 import io.apogeemq.remoting.protocol.controller.NextBrokerIdResponseHeader;
 import io.apogeemq.remoting.protocol.controller.RegisterToControllerRequestHeader;
 import io.apogeemq.remoting.protocol.controller.RegisterToControllerResponseHeader;
+import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.group.DeleteSubscriptionGroupRequestHeader;
 import io.apogeemq.remoting.protocol.group.GetAllSubscriptionGroupRequestHeader;
 import io.apogeemq.remoting.protocol.group.GetAllSubscriptionGroupResponseHeader;
-import io.apogeemq.remoting.protocol.group.GetConsumerConnectionListRequestHeader;
-import io.apogeemq.remoting.protocol.group.GetConsumerListByGroupRequestHeader;
 import io.apogeemq.remoting.protocol.group.GetProducerConnectionListRequestHeader;
-import io.apogeemq.remoting.protocol.group.NotifyConsumerIdsChangedRequestHeader;
 import io.apogeemq.remoting.protocol.heartbeat.HeartbeatResponseHeader;
 import io.apogeemq.remoting.protocol.heartbeat.UnregisterClientRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.DeleteTopicInNamesrvRequestHeader;
-import io.apogeemq.remoting.protocol.namesrv.GetKvConfigRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.GetKvConfigResponseHeader;
+import io.apogeemq.remoting.protocol.namesrv.KvKeyHeader;
 import io.apogeemq.remoting.protocol.namesrv.PutKvConfigRequestHeader;
-import io.apogeemq.remoting.protocol.namesrv.WipeWritePermOfBrokerRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.WipeWritePermOfBrokerResponseHeader;
-import io.apogeemq.remoting.protocol.offset.GetEarliestMsgStoretimeRequestHeader;
+import io.apogeemq.remoting.protocol.namesrv.WritePermRequestHeader;
 import io.apogeemq.remoting.protocol.offset.GetEarliestMsgStoretimeResponseHeader;
 import io.apogeemq.remoting.protocol.offset.GetMaxOffsetRequestHeader;
-import io.apogeemq.remoting.protocol.offset.GetMinOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.OffsetResponseHeader;
 import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.offset.QueueHeader;
 import io.apogeemq.remoting.protocol.offset.SearchOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.pull.PullMessageRequestHeader;
@@ -55,10 +52,10 @@ import io.apogeemq.remoting.protocol.pull.PullMessageResponseHeader;
 import io.apogeemq.remoting.protocol.query.QueryMessageRequestHeader;
 import io.apogeemq.remoting.protocol.query.QueryMessageResponseHeader;
 import io.apogeemq.remoting.protocol.query.ViewMessageRequestHeader;
+import io.apogeemq.remoting.protocol.register.BrokerAddressHeader;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerRequestHeader;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerResponseHeader;
-import io.apogeemq.remoting.protocol.register.UnregisterBrokerRequestHeader;
 import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
 import io.apogeemq.remoting.protocol.route.GetRouteInfoRequestHeader;
 import io.apogeemq.remoting.protocol.send.PushReplyMessageRequestHeader;
@@ -67,9 +64,8 @@ import io.apogeemq.remoting.protocol.send.RecallMessageResponseHeader;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.remoting.protocol.send.SendMessageResponseHeader;
 import io.apogeemq.remoting.protocol.topic.CreateTopicRequestHeader;
-import io.apogeemq.remoting.protocol.topic.DeleteTopicRequestHeader;
 import io.apogeemq.remoting.protocol.topic.GetTopicConfigRequestHeader;
-import io.apogeemq.remoting.protocol.topic.GetTopicStatsInfoRequestHeader;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.protocol.transaction.CheckTransactionStateRequestHeader;
 import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
 import java.util.Map;
@@ -99,48 +95,38 @@ class GoldenHeadersTest {
                     entry(RequestCode.UPDATE_AND_CREATE_TOPIC, CreateTopicRequestHeader::read),
                     entry(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, SearchOffsetRequestHeader::read),
                     entry(RequestCode.GET_MAX_OFFSET, GetMaxOffsetRequestHeader::read),
-                    entry(RequestCode.GET_MIN_OFFSET, GetMinOffsetRequestHeader::read),
-                    entry(
-                            RequestCode.GET_EARLIEST_MSG_STORETIME,
-                            GetEarliestMsgStoretimeRequestHeader::read),
+                    entry(RequestCode.GET_MIN_OFFSET, QueueHeader::read),
+                    entry(RequestCode.GET_EARLIEST_MSG_STORETIME, QueueHeader::read),
                     entry(RequestCode.VIEW_MESSAGE_BY_ID, ViewMessageRequestHeader::read),
                     entry(RequestCode.UNREGISTER_CLIENT, UnregisterClientRequestHeader::read),
                     entry(
                             RequestCode.CONSUMER_SEND_MSG_BACK,
                             ConsumerSendMsgBackRequestHeader::read),
                     entry(RequestCode.END_TRANSACTION, EndTransactionRequestHeader::read),
-                    entry(
-                            RequestCode.GET_CONSUMER_LIST_BY_GROUP,
-                            GetConsumerListByGroupRequestHeader::read),
+                    entry(RequestCode.GET_CONSUMER_LIST_BY_GROUP, ConsumerGroupHeader::read),
                     entry(
                             RequestCode.CHECK_TRANSACTION_STATE,
                             CheckTransactionStateRequestHeader::read),
-                    entry(
-                            RequestCode.NOTIFY_CONSUMER_IDS_CHANGED,
-                            NotifyConsumerIdsChangedRequestHeader::read),
+                    entry(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, ConsumerGroupHeader::read),
                     entry(RequestCode.PUT_KV_CONFIG, PutKvConfigRequestHeader::read),
-                    entry(RequestCode.GET_KV_CONFIG, GetKvConfigRequestHeader::read),
+                    entry(RequestCode.GET_KV_CONFIG, KvKeyHeader::read),
                     entry(RequestCode.REGISTER_BROKER, RegisterBrokerRequestHeader::read),
-                    entry(RequestCode.UNREGISTER_BROKER, UnregisterBrokerRequestHeader::read),
+                    entry(RequestCode.UNREGISTER_BROKER, BrokerAddressHeader::read),
                     entry(RequestCode.GET_ROUTEINFO_BY_TOPIC, GetRouteInfoRequestHeader::read),
                     entry(
                             RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG,
                             GetAllSubscriptionGroupRequestHeader::read),
-                    entry(RequestCode.GET_TOPIC_STATS_INFO, GetTopicStatsInfoRequestHeader::read),
-                    entry(
-                            RequestCode.GET_CONSUMER_CONNECTION_LIST,
-                            GetConsumerConnectionListRequestHeader::read),
+                    entry(RequestCode.GET_TOPIC_STATS_INFO, TopicHeader::read),
+                    entry(RequestCode.GET_CONSUMER_CONNECTION_LIST, ConsumerGroupHeader::read),
                     entry(
                             RequestCode.GET_PRODUCER_CONNECTION_LIST,
                             GetProducerConnectionListRequestHeader::read),
-                    entry(
-                            RequestCode.WIPE_WRITE_PERM_OF_BROKER,
-                            WipeWritePermOfBrokerRequestHeader::read),
+                    entry(RequestCode.WIPE_WRITE_PERM_OF_BROKER, WritePermRequestHeader::read),
                     entry(
                             RequestCode.DELETE_SUBSCRIPTIONGROUP,
                             DeleteSubscriptionGroupRequestHeader::read),
                     entry(RequestCode.GET_CONSUME_STATS, GetConsumeStatsRequestHeader::read),
-                    entry(RequestCode.DELETE_TOPIC_IN_BROKER, DeleteTopicRequestHeader::read),
+                    entry(RequestCode.DELETE_TOPIC_IN_BROKER, TopicHeader::read),
                     entry(
                             RequestCode.DELETE_TOPIC_IN_NAMESRV,
                             DeleteTopicInNamesrvRequestHeader::read),

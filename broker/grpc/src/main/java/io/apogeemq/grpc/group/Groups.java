@@ -10,7 +10,7 @@ import io.apogeemq.grpc.status.Statuses;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.group.GetSubscriptionGroupConfigRequestHeader;
+import io.apogeemq.remoting.protocol.group.GroupHeader;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
 import java.time.Duration;
@@ -69,9 +69,7 @@ public final class Groups {
     }
 
     private static Request request(String group) {
-        return Request.repeatable(
-                RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG,
-                new GetSubscriptionGroupConfigRequestHeader(group));
+        return Request.repeatable(RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG, new GroupHeader(group));
     }
 
     private static SubscriptionGroupConfig read(String group, RemotingCommand answer) {

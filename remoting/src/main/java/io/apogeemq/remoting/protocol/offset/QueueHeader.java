@@ -6,20 +6,18 @@ import io.apogeemq.remoting.command.HeaderWriter;
 import java.util.Objects;
 
 /**
- * Header of GET_EARLIEST_MSG_STORETIME (32).
+ * Header of GET_MIN_OFFSET (31) and GET_EARLIEST_MSG_STORETIME (32).
  *
  * <p>Source: wire spec, requests-core, "GET_MAX_OFFSET".
  */
-public record GetEarliestMsgStoretimeRequestHeader(String topic, int queueId)
-        implements CommandHeader {
+public record QueueHeader(String topic, int queueId) implements CommandHeader {
 
-    public GetEarliestMsgStoretimeRequestHeader {
+    public QueueHeader {
         Objects.requireNonNull(topic, "topic");
     }
 
-    public static GetEarliestMsgStoretimeRequestHeader read(HeaderFields in) {
-        return new GetEarliestMsgStoretimeRequestHeader(
-                in.requireString("topic"), in.requireInt("queueId"));
+    public static QueueHeader read(HeaderFields in) {
+        return new QueueHeader(in.requireString("topic"), in.requireInt("queueId"));
     }
 
     @Override

@@ -6,22 +6,22 @@ import io.apogeemq.remoting.command.HeaderWriter;
 import java.util.Objects;
 
 /**
- * Header of UNREGISTER_BROKER (104).
+ * Header of UNREGISTER_BROKER (104) and QUERY_DATA_VERSION (322).
  *
- * <p>Source: wire spec, requests-namesrv, section 3.
+ * <p>Source: wire spec, requests-namesrv, sections 3 and 5.
  */
-public record UnregisterBrokerRequestHeader(
+public record BrokerAddressHeader(
         String brokerName, String brokerAddr, String clusterName, long brokerId)
         implements CommandHeader {
 
-    public UnregisterBrokerRequestHeader {
+    public BrokerAddressHeader {
         Objects.requireNonNull(brokerName, "brokerName");
         Objects.requireNonNull(brokerAddr, "brokerAddr");
         Objects.requireNonNull(clusterName, "clusterName");
     }
 
-    public static UnregisterBrokerRequestHeader read(HeaderFields in) {
-        return new UnregisterBrokerRequestHeader(
+    public static BrokerAddressHeader read(HeaderFields in) {
+        return new BrokerAddressHeader(
                 in.requireString("brokerName"),
                 in.requireString("brokerAddr"),
                 in.requireString("clusterName"),

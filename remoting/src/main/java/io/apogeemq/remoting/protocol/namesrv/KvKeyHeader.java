@@ -6,19 +6,19 @@ import io.apogeemq.remoting.command.HeaderWriter;
 import java.util.Objects;
 
 /**
- * Header of GET_KV_CONFIG (101).
+ * Header of GET_KV_CONFIG (101) and DELETE_KV_CONFIG (102).
  *
  * <p>Source: wire spec, requests-namesrv, section 13.
  */
-public record GetKvConfigRequestHeader(String namespace, String key) implements CommandHeader {
+public record KvKeyHeader(String namespace, String key) implements CommandHeader {
 
-    public GetKvConfigRequestHeader {
+    public KvKeyHeader {
         Objects.requireNonNull(namespace, "namespace");
         Objects.requireNonNull(key, "key");
     }
 
-    public static GetKvConfigRequestHeader read(HeaderFields in) {
-        return new GetKvConfigRequestHeader(in.requireString("namespace"), in.requireString("key"));
+    public static KvKeyHeader read(HeaderFields in) {
+        return new KvKeyHeader(in.requireString("namespace"), in.requireString("key"));
     }
 
     @Override

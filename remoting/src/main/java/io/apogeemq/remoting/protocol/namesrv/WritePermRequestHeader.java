@@ -6,18 +6,18 @@ import io.apogeemq.remoting.command.HeaderWriter;
 import java.util.Objects;
 
 /**
- * Header of WIPE_WRITE_PERM_OF_BROKER (205).
+ * Header of WIPE_WRITE_PERM_OF_BROKER (205) and ADD_WRITE_PERM_OF_BROKER (327).
  *
  * <p>Source: wire spec, requests-namesrv, section 12.
  */
-public record WipeWritePermOfBrokerRequestHeader(String brokerName) implements CommandHeader {
+public record WritePermRequestHeader(String brokerName) implements CommandHeader {
 
-    public WipeWritePermOfBrokerRequestHeader {
+    public WritePermRequestHeader {
         Objects.requireNonNull(brokerName, "brokerName");
     }
 
-    public static WipeWritePermOfBrokerRequestHeader read(HeaderFields in) {
-        return new WipeWritePermOfBrokerRequestHeader(in.requireString("brokerName"));
+    public static WritePermRequestHeader read(HeaderFields in) {
+        return new WritePermRequestHeader(in.requireString("brokerName"));
     }
 
     @Override
