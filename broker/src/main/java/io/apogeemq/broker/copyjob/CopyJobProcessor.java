@@ -92,7 +92,8 @@ final class CopyJobProcessor implements RequestProcessor {
             case START -> name = start(CopyOrder.fromJson(request.bodyBytes()));
             case FINISH -> engine.tell(name, JobSpec.Wish.FINISH);
             case STOP -> engine.tell(name, JobSpec.Wish.STOP);
-            case FORGET -> engine.forget(name);
+            case FORGET ->
+                    engine.forget(name, request.fields().has(CopyJobRequestHeader.KEEPS_NAME));
             case RELEASE -> release(name);
             default ->
                     throw CopyRules.invalid(
@@ -130,7 +131,10 @@ final class CopyJobProcessor implements RequestProcessor {
     }
 
     private byte[] list(String name) {
-        Stream<Job> jobs = name.isEmpty() ? engine.jobs().stream() : engine.find(name).stream();
+        Stream<Job> jobs =
+                name.isEmpty()
+                        ? engine.jobs().stream().filter(job -> !job.isRetired())
+                        : engine.find(name).stream();
         return new CopyJobList(
                         jobs.filter(job -> !job.isRedrive()).map(Job::status).toList(),
                         holds.all().stream()

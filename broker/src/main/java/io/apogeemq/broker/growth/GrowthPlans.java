@@ -8,12 +8,15 @@ import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.broker.topic.TopicDependent;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan.Intake;
 import io.apogeemq.remoting.protocol.growth.GrowthPlanList;
 import io.apogeemq.remoting.server.RequestRefused;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,12 +28,16 @@ import java.util.function.Consumer;
  * the journal has the topic and the plan as JSON. The plan for the whole broker takes effect as it is
  * applied, so also after a start, and on a slave before it takes over.
  *
- * <p>Threads: any thread reads. Changed under the lock of the journal.
+ * <p>It remembers where the latest plans have ended, since a second mqadmin may still be at work on one.
+ *
+ * <p>Threads: any thread reads the plans. All else is under the lock of the journal.
  */
 final class GrowthPlans implements StateTable, TopicDependent {
     private static final String NAME = "growth-plans";
+    private static final int MAX_ENDED = 1000;
 
     private final Map<String, GrowthPlan> byTopic = new ConcurrentSkipListMap<>();
+    private final Deque<GrowthPlan> ended = new ArrayDeque<>(); // the latest last
     private final TopicConfigs topics;
     private final LiveConfig live;
 
@@ -47,6 +54,11 @@ final class GrowthPlans implements StateTable, TopicDependent {
 
     Optional<GrowthPlan> find(String topic) {
         return Optional.ofNullable(byTopic.get(topic));
+    }
+
+    /** The number of steps with which this plan has ended here; 0 if it has not. */
+    int stepsAtEnd(GrowthPlan plan) {
+        return ended.stream().filter(plan::isSameAs).mapToInt(GrowthPlan::step).max().orElse(0);
     }
 
     /** When the topic was last changed by a plan that has closed it for writing; else 2^63-1. */
@@ -95,6 +107,22 @@ final class GrowthPlans implements StateTable, TopicDependent {
     }
 
     @Override
+    public String whyRestricted(String topic) {
+        return find(topic)
+                .map(
+                        plan ->
+                                " while 'mqadmin %s' is under way on brokers %s; fetch the route and try again"
+                                        .formatted(plan.command(), plan.brokers()))
+                .orElse("");
+    }
+
+    @Override
+    public boolean allowsDeletion(String topic, HeaderFields request) {
+        long planId = request.longOr(GrowthPlan.ID_FIELD, 0);
+        return planId == 0 || find(topic).filter(plan -> plan.id() == planId).isPresent();
+    }
+
+    @Override
     public List<StateEntry> entriesFor(TopicConfig topic) {
         return List.of();
     }
@@ -125,7 +153,7 @@ final class GrowthPlans implements StateTable, TopicDependent {
     public void apply(List<StateEntry> entries, long endOffset) {
         for (StateEntry entry : entries) {
             if (entry.isRemoval()) {
-                byTopic.remove(entry.key());
+                Optional.ofNullable(byTopic.remove(entry.key())).ifPresent(this::remember);
             } else {
                 byTopic.put(entry.key(), GrowthPlan.fromJson(entry.value()));
             }
@@ -133,14 +161,29 @@ final class GrowthPlans implements StateTable, TopicDependent {
         applyIntake();
     }
 
+    private void remember(GrowthPlan plan) {
+        ended.add(
+                GrowthPlan.of(plan.command(), plan.topic(), plan.id(), List.of())
+                        .withNote(GrowthPlan.GOAL, plan.note(GrowthPlan.GOAL))
+                        .withStep(plan.step()));
+        if (ended.size() > MAX_ENDED) {
+            ended.remove();
+        }
+    }
+
     @Override
     public Consumer<JsonOut> snapshot() {
-        return all()::writeMembers;
+        GrowthPlanList underWay = all();
+        List<GrowthPlan> over = List.copyOf(ended);
+        return out -> underWay.writeMembers(out.objects("ended", over));
     }
 
     @Override
     public void restore(JsonObject snapshot) {
         List<GrowthPlan> read = GrowthPlanList.read(snapshot).plans();
+        List<GrowthPlan> over = snapshot.arrayOrEmpty("ended").toObjects(GrowthPlan::read);
+        ended.clear();
+        ended.addAll(over);
         byTopic.clear();
         read.forEach(plan -> byTopic.put(plan.topic(), plan));
         applyIntake();

@@ -37,6 +37,9 @@ import org.slf4j.LoggerFactory;
  *   step n              nothing to do                  removed
  *   a later step        nothing to do                  refused
  *   an earlier step     refused                        removed
+ *   ended it at n       nothing to do                  nothing to do
+ *   ended it later      nothing to do                  refused
+ *   ended it earlier    refused                        nothing to do
  * </pre>
  *
  * <p>Threads: admin.
@@ -106,8 +109,12 @@ final class StepProcessor {
 
     private List<StateEntry> recording(GrowthStep step) {
         GrowthPlan plan = step.plan();
+        int stepsAtEnd = plans.stepsAtEnd(plan);
+        if (stepsAtEnd > 0 && plan.step() <= stepsAtEnd) {
+            return List.of();
+        }
         Optional<GrowthPlan> present = plans.find(plan.topic());
-        if (present.isPresent() && present.get().id() != plan.id()) {
+        if (present.isPresent() && !present.get().isSameAs(plan)) {
             throw refused(plan, "another 'mqadmin " + present.get().command() + "' is under way");
         }
         int recorded = present.map(GrowthPlan::step).orElse(0);
@@ -129,14 +136,12 @@ final class StepProcessor {
 
     private List<StateEntry> ending(GrowthStep step) {
         GrowthPlan plan = step.plan();
-        Optional<GrowthPlan> present = plans.find(plan.topic()).filter(it -> it.id() == plan.id());
-        if (present.isEmpty()) {
-            return List.of();
+        Optional<GrowthPlan> present = plans.find(plan.topic()).filter(plan::isSameAs);
+        int recorded = present.map(GrowthPlan::step).orElseGet(() -> plans.stepsAtEnd(plan));
+        if (recorded > plan.step()) {
+            throw refused(plan, "another mqadmin has gone on to step " + recorded);
         }
-        if (present.get().step() > plan.step()) {
-            throw refused(plan, "another mqadmin has gone on to step " + present.get().step());
-        }
-        return withChange(GrowthPlans.removal(plan.topic()), step);
+        return present.isEmpty() ? List.of() : withChange(GrowthPlans.removal(plan.topic()), step);
     }
 
     private List<StateEntry> withChange(StateEntry ofPlan, GrowthStep step) {

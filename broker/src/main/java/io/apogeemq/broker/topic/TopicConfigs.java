@@ -4,7 +4,9 @@ import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.state.StateTable;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.DataVersion;
@@ -20,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -73,6 +76,15 @@ public final class TopicConfigs implements StateTable {
         return found == null
                 ? 0
                 : Math.max(1, Math.min(found.readQueueNums(), found.writeQueueNums()));
+    }
+
+    /** For a client that the topic's permission refuses. */
+    public String explainPermission(TopicConfig topic) {
+        return dependents.stream()
+                .map(it -> it.whyRestricted(topic.topicName()))
+                .collect(
+                        Collectors.joining(
+                                "", "its permission is " + QueuePermission.text(topic.perm()), ""));
     }
 
     /** All topics, at least as new as the version that comes with them. */
@@ -147,6 +159,10 @@ public final class TopicConfigs implements StateTable {
             dependents.forEach(it -> entries.addAll(it.entriesFor(topic)));
         }
         return entries;
+    }
+
+    boolean allowsDeletion(String topic, HeaderFields request) {
+        return dependents.stream().allMatch(it -> it.allowsDeletion(topic, request));
     }
 
     /** A topic, and those that exist only for it. */

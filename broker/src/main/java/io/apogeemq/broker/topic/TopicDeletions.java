@@ -6,6 +6,7 @@ import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.state.StateTable;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.JsonValue;
@@ -57,8 +58,12 @@ public final class TopicDeletions implements StateTable, TopicDependent {
 
     /** Deletes a topic with its messages, also those that wait for it in internal topics. */
     CompletableFuture<Optional<String>> delete(
-            String topic, Confirmations confirmations, Executor executor) {
-        journal.change(() -> entriesForDeleting(topics.withCompanions(topic)));
+            String topic, HeaderFields request, Confirmations confirmations, Executor executor) {
+        journal.change(
+                () ->
+                        topics.allowsDeletion(topic, request)
+                                ? entriesForDeleting(topics.withCompanions(topic))
+                                : List.of());
         long end = pending.getOrDefault(topic, 0L);
         return finish(confirmations, executor)
                 .thenComposeAsync(

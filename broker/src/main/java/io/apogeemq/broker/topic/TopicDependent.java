@@ -2,12 +2,23 @@ package io.apogeemq.broker.topic;
 
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.command.HeaderFields;
 import java.util.List;
 
 /** A table that changes with the topics, in the same record. Asked on a master, under the lock of the journal. */
 public interface TopicDependent {
     /** May refuse an administrator's change of a topic that exists. */
     default void checkChange(TopicConfig present, TopicConfig wanted) {}
+
+    /** Why the topic may have another permission than usual, as the end of a sentence; usually empty. Any thread asks. */
+    default String whyRestricted(String topic) {
+        return "";
+    }
+
+    /** False if the request to delete a topic has a condition that no longer holds. */
+    default boolean allowsDeletion(String topic, HeaderFields request) {
+        return true;
+    }
 
     /** Its entries for a topic that is created or changed; may refuse that. */
     List<StateEntry> entriesFor(TopicConfig topic);

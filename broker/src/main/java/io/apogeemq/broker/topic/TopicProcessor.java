@@ -195,7 +195,8 @@ public final class TopicProcessor {
         String topic = TopicHeader.read(request.fields()).topic();
         requireNotReserved(topic);
         confirmations.requireReplicas();
-        answerWhenRegistered(deletions.delete(topic, confirmations, admin), reply);
+        answerWhenRegistered(
+                deletions.delete(topic, request.fields(), confirmations, admin), reply);
     }
 
     /** Handles GET_TOPIC_CONFIG. */

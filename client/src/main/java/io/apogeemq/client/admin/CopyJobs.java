@@ -80,6 +80,16 @@ public final class CopyJobs {
         act(masterAddress, CopyJobRequestHeader.FORGET, name);
     }
 
+    /** Like {@link #forget}, but the name stays taken, so a late {@link #start} does nothing. Earlier releases free it. */
+    public void retire(String masterAddress, String name) {
+        CommandHeader header =
+                out -> {
+                    new CopyJobRequestHeader(CopyJobRequestHeader.FORGET, name).write(out);
+                    out.put(CopyJobRequestHeader.KEEPS_NAME, true);
+                };
+        ask(masterAddress, name, RemotingCommand.request(RequestCode.COPY_JOB, header));
+    }
+
     /** What a broker keeps for the jobs of other brokers. */
     public List<CopyHold> holds(String sourceAddress) {
         return act(sourceAddress, CopyJobRequestHeader.STATUS, "").holds();

@@ -10,6 +10,7 @@ import io.apogeemq.remoting.protocol.growth.PendingWork;
 import io.apogeemq.remoting.protocol.growth.PendingWorkRequestHeader;
 import io.apogeemq.remoting.protocol.growth.TopicWork;
 import io.apogeemq.remoting.protocol.timer.WaitingTimerList;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +60,17 @@ public final class Growth {
                 RemotingCommand.request(
                         RequestCode.RECORD_GROWTH_STEP, CommandHeader.EMPTY, step.toJson());
         return calls.ask("a step of " + step.plan().command(), masterAddress, request).remark();
+    }
+
+    /** Deletes the topic of a plan on one broker, and so ends the plan. Does nothing if the plan has ended there. */
+    public void deleteTopic(String masterAddress, GrowthPlan plan) {
+        CommandHeader header =
+                out -> {
+                    new TopicHeader(plan.topic()).write(out);
+                    out.put(GrowthPlan.ID_FIELD, plan.id());
+                };
+        var request = RemotingCommand.request(RequestCode.DELETE_TOPIC_IN_BROKER, header);
+        calls.ask("deletion of topic '" + plan.topic() + "'", masterAddress, request);
     }
 
     /** Empty if the broker does not have the topic, or it is a system topic. */

@@ -94,7 +94,12 @@ record Copying(Session session, String target, String name) {
         session.brokers().tell(target, address -> jobs().finish(address, name));
     }
 
-    /** Stops the job if it runs, and frees its name. */
+    /** Frees the name of a job that has ended early, for one that replaces it. */
+    void forget() {
+        session.brokers().tell(target, address -> jobs().forget(address, name));
+    }
+
+    /** Stops the job if it runs. Its name stays taken, so no mqadmin that comes late copies anything again. */
     void discard() {
         Report report = session.report();
         report.retrying(
@@ -105,7 +110,7 @@ record Copying(Session session, String target, String name) {
                                 .map(status -> new Remaining(1, "the copy job is stopping"))
                                 .orElse(Remaining.NOTHING));
         report.retrying(
-                () -> session.brokers().tell(target, address -> jobs().forget(address, name)));
+                () -> session.brokers().tell(target, address -> jobs().retire(address, name)));
     }
 
     CommandFailed failed(String what) {

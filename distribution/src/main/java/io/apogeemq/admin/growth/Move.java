@@ -163,16 +163,14 @@ final class Move implements Operation {
                             .formatted(topic, target, TopicMove.NAME, topic, source));
         }
         recorded.advance(steps, steps.size(), session.report()::step);
-        if (!recorded.isOn(target)) {
+        if (recorded.isOn(source) && !recorded.isOn(target)) {
             throw new CommandFailed(
                     "the topic was deleted on '"
                             + target
                             + "'; --stop opens it at the source again");
         }
         copying.discard();
-        if (recorded.isOn(source)) {
-            delete(source); // which ends the plan there
-        }
+        recorded.deleteTopic(source);
         recorded.end(target, Optional::empty);
         return new Outcome(
                 "done",
@@ -211,7 +209,8 @@ final class Move implements Operation {
                     "stopped",
                     "Stopped. The source is gone, so the copies stay, in closed queues.");
         }
-        delete(target);
+        recorded.deleteTopic(target);
+        copying.discard(); // another mqadmin may have started it meanwhile
         return new Outcome(
                 "stopped",
                 "Stopped. Topic '" + topic + "' is open at the source; the copies are deleted.");
@@ -412,7 +411,7 @@ final class Move implements Operation {
             from.set(id, Math.min(from.get(id), copiedBelow));
         }
         session.report().say("  the copy job has ended early; a new one repeats what came late");
-        copying.discard();
+        copying.forget();
         startCopying(
                 IntStream.range(0, from.size())
                         .mapToObj(id -> new CopyRange(id, from.get(id), CopyRange.OPEN))
@@ -431,15 +430,5 @@ final class Move implements Operation {
     private TopicChange withPerm(String broker, int wanted) {
         TopicConfig config = brokers.topic(broker, topic).config();
         return TopicChange.of(config.withPerm(wanted));
-    }
-
-    private void delete(String broker) {
-        session.report()
-                .retrying(
-                        () ->
-                                brokers.tell(
-                                        broker,
-                                        address ->
-                                                brokers.admin().topics().delete(address, topic)));
     }
 }

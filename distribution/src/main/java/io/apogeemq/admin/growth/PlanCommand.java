@@ -1,11 +1,15 @@
 package io.apogeemq.admin.growth;
 
+import static io.apogeemq.remoting.protocol.growth.GrowthPlan.GOAL;
+
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.growth.Operation.Outcome;
 import io.apogeemq.admin.growth.PlanOptions.Mode;
 import io.apogeemq.admin.output.TimeText;
+import io.apogeemq.client.admin.NotFoundException;
+import io.apogeemq.client.admin.ServerUnreachableException;
 import io.apogeemq.client.error.ClientException;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import java.util.Collection;
@@ -24,7 +28,6 @@ import org.apache.commons.cli.Option;
  * @param goal the options that say what is to be done, as text; empty if none is given
  */
 record PlanCommand(Session session, String name, String topic, String goal) {
-    private static final String GOAL = "goal";
 
     static Option forceOption() {
         return OptionTexts.flag(null, "force", "with --stop: also if a broker of the plan is gone");
@@ -44,15 +47,14 @@ record PlanCommand(Session session, String name, String topic, String goal) {
         if (isForced && mode != Mode.STOP) {
             throw new UsageProblem("--force goes with --stop only");
         }
-        Optional<GrowthPlan> found = find(candidates, isForced);
+        Optional<RecordedPlan> found = load(candidates, isForced);
         if (found.isEmpty() && (mode == Mode.STATUS || mode == Mode.STOP)) {
             report.end("none", "No " + name + " is under way.");
             return;
         }
         RecordedPlan recorded =
-                found.isPresent()
-                        ? RecordedPlan.load(session, found.get(), isForced)
-                        : new RecordedPlan(session, newPlan.get().withNote(GOAL, goal));
+                found.orElseGet(
+                        () -> new RecordedPlan(session, newPlan.get().withNote(GOAL, goal)));
         Operation operation = operationOf.apply(recorded);
         if (mode == Mode.STOP) {
             end(operation.stop());
@@ -66,8 +68,27 @@ record PlanCommand(Session session, String name, String topic, String goal) {
             report.endDryRun();
         } else {
             found.ifPresent(
-                    it -> report.say("Continuing the plan of " + TimeText.seconds(it.id())));
-            end(operation.run());
+                    it -> report.say("Continuing the plan of " + TimeText.seconds(it.plan().id())));
+            end(report.persistently(operation::run));
+        }
+    }
+
+    private Optional<RecordedPlan> load(Collection<String> candidates, boolean skipsMissing) {
+        Supplier<Optional<RecordedPlan>> reading =
+                () ->
+                        find(candidates, skipsMissing)
+                                .map(it -> RecordedPlan.load(session, it, skipsMissing));
+        if (topic.isEmpty()) {
+            return reading.get(); // the broker's name may be mistyped
+        }
+        try {
+            return session.options().mode() == Mode.RUN
+                    ? session.report().persistently(reading)
+                    : reading.get();
+        } catch (NotFoundException | ServerUnreachableException e) {
+            throw new CommandFailed(
+                    e.getMessage()
+                            + ". Try again after its failover or restart. Only if it is gone for good, use --stop --force");
         }
     }
 

@@ -19,9 +19,13 @@ import java.util.stream.Collectors;
  * after the other. So the copy with the highest step has all notes, and a command that was interrupted
  * continues with the brokers that are behind.
  *
+ * <p>Two commands may prepare a step at once, but a broker records it only once. The one that comes late
+ * goes on from where the other is. So a preparation must be safe to repeat, as {@link Copying} is.
+ *
  * <p>Threads: confined to the main thread.
  */
 final class RecordedPlan {
+    private final Session session;
     private final Brokers brokers;
     private final Report report;
     private final Map<String, Integer> steps = new HashMap<>(); // by broker, if it has the plan
@@ -29,6 +33,7 @@ final class RecordedPlan {
 
     /** For a plan that no broker has yet. */
     RecordedPlan(Session session, GrowthPlan plan) {
+        this.session = session;
         this.brokers = session.brokers();
         this.report = session.report();
         this.plan = plan;
@@ -46,9 +51,7 @@ final class RecordedPlan {
                 recorded.copyOn(broker).ifPresent(copy -> recorded.take(broker, copy));
             } catch (ClientException e) {
                 if (!skipsMissing) {
-                    throw new CommandFailed(
-                            "%s. The plan needs broker '%s'; if that is gone for good, use --stop --force"
-                                    .formatted(e.getMessage(), broker));
+                    throw e;
                 }
                 session.report().say("warning: broker '" + broker + "' keeps its part of the plan");
             }
@@ -57,7 +60,7 @@ final class RecordedPlan {
     }
 
     private Optional<GrowthPlan> copyOn(String broker) {
-        return brokers.plan(broker, plan.topic()).filter(copy -> copy.id() == plan.id());
+        return brokers.plan(broker, plan.topic()).filter(plan::isSameAs);
     }
 
     private void take(String broker, GrowthPlan copy) {
@@ -94,6 +97,46 @@ final class RecordedPlan {
      * @param announce takes the index of a step that begins
      */
     void advance(List<Step> all, int count, IntConsumer announce) {
+        while (true) {
+            try {
+                takeSteps(all, count, announce);
+                return;
+            } catch (CommandFailed e) {
+                if (!catchUp(all.size())) {
+                    throw e;
+                }
+                report.say("  another mqadmin has taken the plan further");
+            }
+        }
+    }
+
+    /** Reads the copies again. False unless another mqadmin has recorded steps, or completed the plan. */
+    private boolean catchUp(int lastStep) {
+        if (steps.isEmpty()) {
+            return false;
+        }
+        RecordedPlan now;
+        try {
+            now = load(session, plan.withStep(0), false);
+            if (now.steps.isEmpty()) {
+                // A broker answers success only if the plan has ended behind this step.
+                now.plan = plan.withStep(lastStep);
+                send(plan.brokers().get(0), new GrowthStep(now.plan, Optional.empty(), false));
+            } else if (plan.brokers().stream().allMatch(it -> now.stepOn(it) <= stepOn(it))) {
+                return false;
+            }
+        } catch (CommandFailed e) {
+            return false;
+        } catch (ClientException e) {
+            throw new CommandFailed(e.getMessage() + "; run the command again to continue");
+        }
+        plan = now.plan;
+        steps.clear();
+        steps.putAll(now.steps);
+        return true;
+    }
+
+    private void takeSteps(List<Step> all, int count, IntConsumer announce) {
         // Those that lack the plan behind its last step have ended it already.
         List<String> taking =
                 plan.brokers().stream().filter(it -> plan.step() < all.size() || isOn(it)).toList();
@@ -120,7 +163,11 @@ final class RecordedPlan {
     /** Another mqadmin may have made notes earlier. Those count that the first broker has recorded. */
     private void prepare(Step step) {
         GrowthPlan before = plan;
-        report.retrying(() -> plan = step.preparation().apply(before).withStep(before.step() + 1));
+        await(
+                () -> {
+                    plan = step.preparation().apply(before).withStep(before.step() + 1);
+                    return Remaining.NOTHING;
+                });
         if (!plan.notes().equals(before.notes())) {
             String first = plan.brokers().get(0);
             record(first, plan, step);
@@ -149,13 +196,15 @@ final class RecordedPlan {
         }
     }
 
-    /** Like {@link Report#await}, but fails if somebody stops the plan meanwhile. */
+    /** Like {@link Report#await}, but fails if somebody stops the plan or takes the step meanwhile. */
     void await(Supplier<Remaining> remaining) {
         String first = plan.brokers().get(0);
         report.await(
                 () -> {
-                    if (copyOn(first).isEmpty()) {
-                        throw ended(first);
+                    if (plan.step() > 0
+                            && copyOn(first).orElseThrow(() -> ended(first)).step() > plan.step()) {
+                        throw new CommandFailed(
+                                "another mqadmin has taken this step; run the command again");
                     }
                     return remaining.get();
                 });
@@ -167,6 +216,18 @@ final class RecordedPlan {
             GrowthPlan seen = plan.withStep(stepOn(broker));
             report.retrying(() -> send(broker, new GrowthStep(seen, change.get(), true)));
             steps.remove(broker);
+        }
+    }
+
+    /** Ends the plan on a broker by deleting its topic. A broker that no longer has the plan keeps the topic. */
+    void deleteTopic(String broker) {
+        if (isOn(broker)) {
+            report.retrying(
+                    () ->
+                            brokers.tell(
+                                    broker,
+                                    address ->
+                                            brokers.admin().growth().deleteTopic(address, plan)));
         }
     }
 

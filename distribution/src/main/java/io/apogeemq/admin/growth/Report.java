@@ -2,12 +2,15 @@ package io.apogeemq.admin.growth;
 
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
+import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.ClientException;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Deadline;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.json.JsonOut;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -81,6 +84,10 @@ public final class Report {
                                         .map(time -> "; about " + TimeLeft.words(time) + " left")
                                         .orElse("");
             } catch (ClientException e) {
+                if (e instanceof BrokerRefusedException refused
+                        && refused.code() == ResponseCode.NO_PERMISSION) {
+                    throw e;
+                }
                 if (patience.hasPassed()) {
                     throw new CommandFailed(e.getMessage() + "; run the command again to continue");
                 }
@@ -103,6 +110,13 @@ public final class Report {
                     work.run();
                     return Remaining.NOTHING;
                 });
+    }
+
+    /** The same for work with a result. */
+    <T> T persistently(Supplier<T> work) {
+        var result = new AtomicReference<T>();
+        retrying(() -> result.set(work.get()));
+        return result.get();
     }
 
     /** Gives clients time to fetch a route, which no server can observe. */

@@ -176,7 +176,7 @@ class TopicExpandTest {
         cluster.runUntil("Step 2", "topicExpand -t Orders -q 4 -b a,b");
         cluster.stop("b");
 
-        cluster.assertRefused("topicExpand -t Orders", "--stop --force");
+        cluster.assertRefused("topicExpand -t Orders --stop", "--stop --force");
         cluster.run("topicExpand -t Orders --stop --force");
 
         assertEquals(List.of(), cluster.plans("a"));

@@ -251,18 +251,27 @@ public final class CopyEngine implements AutoCloseable {
                                 .toList());
     }
 
-    /** @throws RequestRefused if the job has not ended */
-    public void forget(String name) {
-        change(() -> find(name).stream().map(CopyEngine::removalIfEnded).toList());
+    /**
+     * @param keepsName whether the job is only retired, so that it can't be started a second time
+     * @throws RequestRefused if the job has not ended
+     */
+    public void forget(String name, boolean keepsName) {
+        change(
+                () ->
+                        find(name).filter(job -> !job.isRetired()).stream()
+                                .map(job -> forgetting(job, keepsName))
+                                .toList());
     }
 
-    private static StateEntry removalIfEnded(Job job) {
+    private static StateEntry forgetting(Job job, boolean keepsName) {
         if (!job.hasEnded()) {
             throw new RequestRefused(
                     ResponseCode.INVALID_PARAMETER,
                     "copy job '" + job.name() + "' has not ended: stop it first");
         }
-        return JobTable.removal(job);
+        return keepsName
+                ? JobTable.entry(job.spec().with(job.spec().order(), Wish.RETIRE))
+                : JobTable.removal(job);
     }
 
     /** Waits for the current turn. The next master continues. */

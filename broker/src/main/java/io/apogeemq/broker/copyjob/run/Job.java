@@ -22,6 +22,10 @@ public record Job(JobSpec spec, JobProgress progress, String waitsFor) {
         return !hasEnded() || progress.copiesFrom() != JobProgress.ALL_COUNTED;
     }
 
+    public boolean isRetired() {
+        return spec.wish() == JobSpec.Wish.RETIRE;
+    }
+
     public boolean isRedrive() {
         return spec.redrive().isPresent();
     }

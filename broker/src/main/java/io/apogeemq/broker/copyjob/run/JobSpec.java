@@ -28,7 +28,9 @@ public record JobSpec(
     public enum Wish {
         RUN,
         FINISH,
-        STOP
+        STOP,
+        /** Only of a job that has ended: it is no longer listed, and keeps its name. */
+        RETIRE
     }
 
     String name() {

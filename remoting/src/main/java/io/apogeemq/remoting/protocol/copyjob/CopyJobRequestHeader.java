@@ -27,6 +27,9 @@ public record CopyJobRequestHeader(String action, String name) implements Comman
     public static final String STOP = "stop";
     public static final String FORGET = "forget";
 
+    /** A further field for {@link #FORGET}: the job leaves the list, but its name stays taken. */
+    public static final String KEEPS_NAME = "keepsName";
+
     /** To the source of a job whose own broker is gone: keep nothing for it any more. */
     public static final String RELEASE = "release";
 

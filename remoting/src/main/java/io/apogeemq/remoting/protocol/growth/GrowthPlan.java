@@ -37,6 +37,12 @@ public record GrowthPlan(
 
     public static final String WHOLE_BROKER = "";
 
+    /** In the header of DELETE_TOPIC_IN_BROKER: nothing is deleted unless the broker has the plan with this id. */
+    public static final String ID_FIELD = "planId";
+
+    /** The note with the options that say what is to be done. */
+    public static final String GOAL = "goal";
+
     /** Whether a broker gets new messages. */
     public enum Intake {
         OPEN,
@@ -56,6 +62,14 @@ public record GrowthPlan(
     /** A plan before its first step. */
     public static GrowthPlan of(String command, String topic, long id, List<String> brokers) {
         return new GrowthPlan(command, topic, id, brokers, 0, Intake.OPEN, Map.of(), 0);
+    }
+
+    /** Whether both are one plan, at any steps. Two operators may begin in the same millisecond. */
+    public boolean isSameAs(GrowthPlan other) {
+        return id == other.id
+                && topic.equals(other.topic)
+                && command.equals(other.command)
+                && note(GOAL).equals(other.note(GOAL));
     }
 
     /** Empty if there is no such note. */
