@@ -72,6 +72,13 @@ public final class LiveConfig {
         return isDrained ? brokerPermission & ~QueuePermission.WRITE : brokerPermission;
     }
 
+    /** Why {@link #brokerPermission} has no write bit. */
+    public String whyNotWritable() {
+        return isDrained
+                ? "'mqadmin brokerDrain' has closed it; fetch the route and use another broker"
+                : "brokerPermission has no write bit";
+    }
+
     /** A drained broker takes no messages, whatever its settings say. */
     public void setDrained(boolean drained) {
         isDrained = drained;

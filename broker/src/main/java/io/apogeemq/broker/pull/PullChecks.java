@@ -174,8 +174,8 @@ public final class PullChecks {
                     Forbidder.TOPIC,
                     "the topic["
                             + name
-                            + "] pulling message is forbidden: its permission is "
-                            + QueuePermission.text(topic.perm()));
+                            + "] pulling message is forbidden: "
+                            + topics.explainPermission(topic));
         }
         return topic;
     }

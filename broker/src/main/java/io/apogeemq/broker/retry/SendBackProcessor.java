@@ -207,7 +207,7 @@ public final class SendBackProcessor implements RequestProcessor {
         if (!QueuePermission.isWritable(live.brokerPermission())) {
             throw new RequestRefused(
                     ResponseCode.NO_PERMISSION,
-                    "the broker does not accept messages: brokerPermission has no write bit");
+                    "the broker does not accept messages: " + live.whyNotWritable());
         }
     }
 

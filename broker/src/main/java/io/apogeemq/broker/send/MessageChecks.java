@@ -4,6 +4,7 @@ import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.config.TransactionKeys;
 import io.apogeemq.broker.topic.Namespaces;
+import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.PropertyScanner;
 import io.apogeemq.common.message.SysFlag;
@@ -41,8 +42,10 @@ final class MessageChecks {
 
     private final BrokerIdentity identity;
     private final LiveConfig live;
+    private final TopicConfigs topics;
 
-    MessageChecks(BrokerIdentity identity, LiveConfig live) {
+    MessageChecks(BrokerIdentity identity, LiveConfig live, TopicConfigs topics) {
+        this.topics = topics;
         this.identity = identity;
         this.live = live;
     }
@@ -54,7 +57,8 @@ final class MessageChecks {
                     ResponseCode.NO_PERMISSION,
                     "the broker["
                             + identity.address()
-                            + "] sending message is forbidden: brokerPermission has no write bit");
+                            + "] sending message is forbidden: "
+                            + live.whyNotWritable());
         }
     }
 
@@ -164,8 +168,8 @@ final class MessageChecks {
                     ResponseCode.NO_PERMISSION,
                     "the topic["
                             + topic.topicName()
-                            + "] sending message is forbidden: its permission is "
-                            + QueuePermission.text(topic.perm()));
+                            + "] sending message is forbidden: "
+                            + topics.explainPermission(topic));
         }
         int queueId = header.queueId();
         int queues = Math.max(topic.writeQueueNums(), topic.readQueueNums());

@@ -129,7 +129,7 @@ public final class SendProcessor implements RequestProcessor {
         this.requesters = requesters;
         this.admin = admin;
         this.clock = clock;
-        this.checks = new MessageChecks(identity, live);
+        this.checks = new MessageChecks(identity, live, topics);
         this.ackPolicy = ackPolicy;
         this.replies =
                 new SendReply(

@@ -126,7 +126,7 @@ public final class TopicRoute {
         }
         why.setLength(why.length() - 1);
         return why.append(
-                        "; start a master or set the topic's permission (mqadmin updateTopic -p 6)")
+                        "; during a topicMove try again, else start a master or set the topic's permission (mqadmin updateTopic -p 6)")
                 .toString();
     }
 

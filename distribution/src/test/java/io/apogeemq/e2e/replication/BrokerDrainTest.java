@@ -68,9 +68,11 @@ class BrokerDrainTest {
                     },
                     consumed::toString);
             assertTrue(cluster.run(DRAIN).contains("safe to stop"));
-            assertThrows(
-                    ClientException.class,
-                    () -> withOldRoute.send(message("refused").build(), to(ON_A)));
+            var refused =
+                    assertThrows(
+                            ClientException.class,
+                            () -> withOldRoute.send(message("refused").build(), to(ON_A)));
+            assertTrue(refused.getMessage().contains("brokerDrain"), refused::getMessage);
         }
 
         cluster.disturb("a");

@@ -2,8 +2,10 @@ package io.apogeemq.e2e.replication;
 
 import static io.apogeemq.e2e.replication.GrowingCluster.sorted;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.client.error.ClientException;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -87,6 +90,41 @@ class TopicMoveTest {
                 PoppingGroup.ids(popped),
                 PoppingGroup.ids(target.pop(PoppingGroup.ids(popped).size())));
         assertEquals(List.of(), cluster.admin().copyJobs().list(cluster.master("b")));
+    }
+
+    @Test
+    void aProducerThatIsRefusedReadsOfTheMove() {
+        try (Producer withOldRoute = cluster.producer()) {
+            Message message = Message.builder("Orders").body("x").build();
+            withOldRoute.send(message);
+            cluster.runUntil("Step 4", MOVE);
+
+            try (Producer withNewRoute = cluster.producer()) {
+                for (Producer producer : List.of(withOldRoute, withNewRoute)) {
+                    var refused = assertThrows(ClientException.class, () -> producer.send(message));
+                    assertTrue(refused.getMessage().contains("topicMove"), refused::getMessage);
+                }
+            }
+        }
+    }
+
+    @Test
+    void waitsForABrokerThatIsAwayForAMoment() {
+        List<String> sent = cluster.send("Orders", 3);
+        cluster.runUntil("Step 4", MOVE);
+        cluster.stop("b");
+        cluster.assertRefused(MOVE + " --status", "Try again");
+        var isAway = new AtomicBoolean(true);
+
+        cluster.run(
+                line -> {
+                    if (line.endsWith("trying again") && isAway.getAndSet(false)) {
+                        cluster.start("b");
+                    }
+                },
+                MOVE);
+
+        assertEquals(sent, cluster.consume("G", "Orders"));
     }
 
     @Test
