@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
@@ -75,7 +76,8 @@ final class YamlFile {
                             + e.getContextMark()
                                     .map(it -> " (begun in line " + (it.getLine() + 1) + ")")
                                     .orElse("")
-                            + ": indent with spaces, and quote a value that begins with * or another sign");
+                            + ": "
+                            + advice(text, e));
         } catch (MqException e) {
             throw e;
         } catch (RuntimeException e) { // the parser also lets Java's own exceptions out
@@ -83,6 +85,24 @@ final class YamlFile {
                     Optional.empty(),
                     "the file has a control character or a bad escape, or is not YAML");
         }
+    }
+
+    /** Names what an editor does not show, and what comes along when a file is copied from a web page. */
+    private static String advice(String text, MarkedYamlEngineException e) {
+        List<String> lines =
+                Stream.concat(e.getProblemMark().stream(), e.getContextMark().stream())
+                        .flatMap(
+                                mark -> text.lines().skip(Math.max(0, mark.getLine() - 1)).limit(2))
+                        .toList();
+        if (lines.stream().anyMatch(it -> it.contains("\u00a0"))) {
+            return "this line or the one before has a no-break space; replace it with a plain one";
+        }
+        if (lines.stream().anyMatch(it -> it.startsWith("```"))) {
+            return "remove the lines with ```";
+        }
+        return lines.stream().anyMatch(it -> it.contains("\t"))
+                ? "this line or the one before has a tab; indent with spaces"
+                : "indent with spaces, and quote a value that begins with * or another sign";
     }
 
     private String decode(byte[] content) {

@@ -169,6 +169,9 @@ class AclFileReaderTest {
                     orders=PUB|SUB      ; hush                 ; 13 ; whole name
                     192.168.1.*         ; hush.example.com     ; 20 ; not resolved
                     admin: true         ; admin: hush          ; 21 ; true or false
+                    `    admin: true`   ; `\tadmin: true`      ; 21 ; has a tab
+                    `accessKey: oper`   ; `accessKey:\u00a0 oper` ; 19 ; no-break space
+                    accounts:           ; ````````             ; 4  ; remove the lines
                     topicPerms          ; topicPerm            ; 11 ; did you mean 'topicPerms'
                     - accessKey: oper   ; `  accessKey: oper`  ; 18 ; there twice
                     `    admin: true`   ; admin: true          ; 21 ; indent it
