@@ -120,7 +120,7 @@ final class ServerMain {
         }
     }
 
-    private static Options options(ServerProgram program) {
+    static Options options(ServerProgram program) {
         return program.options()
                 .addOption("c", "configFile", true, "settings")
                 .addOption("h", "help", false, "print the usage");

@@ -7,15 +7,20 @@ import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.e2e.Deadline;
+import io.apogeemq.remoting.server.TestPorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.commons.cli.CommandLine;
+import org.apache.commons.cli.DefaultParser;
+import org.apache.commons.cli.ParseException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -113,6 +118,38 @@ class StandaloneMainTest {
         assertEquals(ServerMain.INVALID_USAGE, run("-n", "70000"));
         assertEquals(ServerMain.INVALID_USAGE, run("--ports", "many"));
         assertEquals(ServerMain.INVALID_USAGE, run("-c", home.resolve("absent.conf").toString()));
+    }
+
+    @Test
+    void warnsOfAGatewayThatTheFileOfApachesProxyWantsClosed() throws IOException {
+        Path file = Files.createDirectories(home.resolve("conf")).resolve("rmq-proxy.json");
+        Files.writeString(file, "{\"authenticationEnabled\": true}");
+
+        List<String> warnings = warningsOf(new StandaloneMain(), "--ports", "auto", "--noConsole");
+        List<String> ofBroker =
+                warningsOf(new BrokerMain(), "listenPort=0", "grpcServerPort=" + TestPorts.next());
+
+        for (List<String> lines : List.of(warnings, ofBroker)) {
+            assertTrue(
+                    lines.stream().anyMatch(it -> it.startsWith("'" + file + "' switches on")),
+                    lines::toString);
+        }
+    }
+
+    /** Starts the program, and stops it again. */
+    private List<String> warningsOf(ServerProgram program, String... args) {
+        List<String> words = new ArrayList<>(List.of(args));
+        words.addAll(SETTINGS.stream().filter(it -> !it.startsWith("listenPort")).toList());
+        var warnings = new StartWarnings();
+        try (Parts parts = new Parts()) {
+            CommandLine line =
+                    new DefaultParser()
+                            .parse(ServerMain.options(program), words.toArray(String[]::new));
+            program.run(new ServerProgram.Start(line, home, Map.of(), parts, warnings));
+        } catch (ParseException e) {
+            throw new AssertionError(e);
+        }
+        return warnings.lines();
     }
 
     @Test

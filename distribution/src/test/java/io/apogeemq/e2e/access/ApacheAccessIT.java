@@ -32,6 +32,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Apache's clients and mqadmin, unchanged, at our servers with access control. */
 @ParameterizedClass
@@ -41,6 +42,8 @@ class ApacheAccessIT {
     private static final Credentials WRONG = new Credentials(APP.accessKey(), "not-the-secret");
     private static final Credentials POWERLESS =
             new Credentials("powerless", "secret-of-the-powerless");
+
+    private static final Credentials NARROW = new Credentials("narrow", "secret-of-the-narrow");
 
     private static SecuredCluster cluster;
     private static Settings secured;
@@ -123,7 +126,7 @@ class ApacheAccessIT {
 
     private static void createUsers(String broker, ClientTls tls) {
         try (AdminClient admin = AdminClient.direct(broker, it -> it.credentials(ADMIN).tls(tls))) {
-            for (Credentials user : List.of(APP, POWERLESS)) {
+            for (Credentials user : List.of(APP, POWERLESS, NARROW)) {
                 admin.users()
                         .create(
                                 broker,
@@ -136,6 +139,16 @@ class ApacheAccessIT {
                             Rule.allow(Resource.parse("Topic:*"), Action.PUB, Action.SUB),
                             Rule.allow(Resource.parse("Group:*"), Action.SUB));
             admin.users().putRules(broker, APP.accessKey(), rules);
+            List<Rule> listed = new ArrayList<>();
+            for (String prefix : List.of("ns%", "shared-")) {
+                listed.add(
+                        Rule.allow(
+                                Resource.parse("Topic:" + prefix + "topic"),
+                                Action.PUB,
+                                Action.SUB));
+                listed.add(Rule.allow(Resource.parse("Group:" + prefix + "group"), Action.SUB));
+            }
+            admin.users().putRules(broker, NARROW.accessKey(), listed);
         }
     }
 
@@ -154,6 +167,10 @@ class ApacheAccessIT {
                     secretKey: secret-of-the-powerless
                     defaultTopicPerm: DENY
                     defaultGroupPerm: DENY
+                  - accessKey: narrow
+                    secretKey: secret-of-the-narrow
+                    topicPerms: [ns%topic=PUB|SUB, shared-topic=PUB|SUB, traced-topic=PUB|SUB]
+                    groupPerms: [ns%group=SUB, shared-group=SUB, traced-group=SUB]
                 """;
         Path file = Files.writeString(folder.resolve("plain_acl.yml"), accounts);
         return settings.with("authenticationEnabled", "false")
@@ -177,6 +194,17 @@ class ApacheAccessIT {
         // The client of 5.x holds traces back for several seconds.
         assumeTrue(Nightly.IS_ON || setup.peer == Peer.ROCKETMQ_4 || !scenario.equals("trace"));
         witness.signAs(APP);
+
+        witness.play(scenario);
+    }
+
+    @Nightly
+    @ParameterizedTest
+    @ValueSource(strings = {"give-up-in-namespace", "beside-refused", "trace-listed"})
+    void aUserWhoseRulesListOnlyItsOwnTopicsAndGroupsCanWork(String scenario) {
+        // Only the accounts of ACL files may send traces without a rule.
+        assumeTrue(setup.model == Model.PLAIN_ACL || !scenario.equals("trace-listed"));
+        witness.signAs(NARROW);
 
         witness.play(scenario);
     }

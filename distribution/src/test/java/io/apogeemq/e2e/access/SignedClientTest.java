@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.consumer.ConsumeResult;
+import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.error.SendFailedException;
 import io.apogeemq.client.producer.Producer;
@@ -18,6 +20,7 @@ import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
 import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.access.Secret;
+import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.OurClients;
@@ -80,6 +83,35 @@ class SignedClientTest extends SignedClientScenarios {
         allow("Group:" + group, Action.SUB);
 
         received.awaitAll(Set.of("k2", "k3", "k4", "k5"));
+    }
+
+    @Test
+    void aRefusedConsumerIsReportedAndStopsNoOtherOnItsConnection() {
+        Received received = new Received();
+        try (AdminClient shared = AdminClient.connect(nameServers(), user);
+                CapturedLog log = new CapturedLog();
+                PushConsumer refused = consumer(shared, "foreign", new Received());
+                PushConsumer allowed = consumer(shared, group, received)) {
+            OurClients.send(clients.producer(it -> it.credentials(user)), topic, 0, 1);
+
+            received.awaitAll(Set.of("k0"));
+            Deadline.await(
+                    () ->
+                            log.warnings().stream()
+                                    .filter(it -> it.contains("refuses a consumer of this client"))
+                                    .anyMatch(it -> it.contains(refused.group())),
+                    () -> "nothing beside " + allowed.group() + " in " + log.warnings());
+        }
+    }
+
+    private PushConsumer consumer(AdminClient shared, String name, Received into) {
+        return PushConsumer.builder()
+                .connections(shared.connections())
+                .group(name)
+                .subscribe(topic)
+                .consumeFrom(ConsumeFrom.CONSUME_FROM_FIRST_OFFSET)
+                .listener(into::take)
+                .build();
     }
 
     @Test

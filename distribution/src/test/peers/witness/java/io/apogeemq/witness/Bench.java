@@ -40,6 +40,7 @@ final class Bench {
     private final Deque<Runnable> shutdowns;
     private final User user;
     private final User administrator; // creates topics, and looks at results
+    private String fixedPrefix = "";
     private int ownInstances;
     private int heartbeatMillis = INTERVAL_MILLIS;
     private int pollMillis = INTERVAL_MILLIS;
@@ -61,7 +62,13 @@ final class Bench {
 
     /** A name that no other run of this scenario has. */
     String name(String kind) {
-        return scenario + "-" + kind + "-" + unique;
+        return fixedPrefix.isEmpty() ? scenario + "-" + kind + "-" + unique : fixedPrefix + kind;
+    }
+
+    /** From now on, names are this prefix and their kind, so that a user's rules can list them. */
+    Bench withFixedNames(String prefix) {
+        fixedPrefix = prefix;
+        return this;
     }
 
     /** A bench with other names, for a second topic and its clients. */

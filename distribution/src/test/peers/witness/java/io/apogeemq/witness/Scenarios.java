@@ -54,6 +54,9 @@ final class Scenarios {
         BY_NAME.put("transactions", TransactionScenarios::transactions);
         BY_NAME.put("transactions-endure", TransactionScenarios::endure);
         BY_NAME.put("refused", AccessScenarios::refused);
+        BY_NAME.put("give-up-in-namespace", AccessScenarios::giveUpInNamespace);
+        BY_NAME.put("beside-refused", AccessScenarios::besideRefused);
+        BY_NAME.put("trace-listed", bench -> TraceScenarios.write(bench.withFixedNames("traced-")));
         BY_NAME.put("tool", AccessScenarios::tool);
         BY_NAME.put("members", MembersScenario::run);
         BY_NAME.put("rebalance", new RebalanceScenario());
