@@ -22,8 +22,8 @@ import java.util.function.Function;
  * before it sends their answers. Other answers are parked on the confirmed watermark and completed
  * by the thread that advances it.
  *
- * <p>All have the same timeout, so the oldest expires first: one FIFO queue and one timer for its
- * head are enough. Those whose producer has less patience are in a second queue, which is swept.
+ * <p>Each has its own deadline. While any is parked, one timer looks at all of them 40 times a second:
+ * a timer for each would cost more than the send.
  *
  * <p>Threads: safe for any thread.
  */
@@ -88,8 +88,6 @@ public final class AckPolicy {
     private final ScheduledExecutorService timer;
     private final Clock clock;
     private final ConcurrentLinkedQueue<ParkedAck> parked = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean timerIsSet = new AtomicBoolean();
-    private final ConcurrentLinkedQueue<ParkedAck> hurried = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean sweepIsSet = new AtomicBoolean();
 
     /** @param timeout how long a producer waits for a flush or for replicas */
@@ -188,23 +186,15 @@ public final class AckPolicy {
             return;
         }
         long timeoutNanos = Math.min(configuredNanos.get(), maxTimeoutNanos);
-        long patienceNanos = TimeUnit.MILLISECONDS.toNanos(patienceMillis);
-        if (patienceNanos > 0 && patienceNanos < timeoutNanos) {
-            ParkedAck ack =
-                    new ParkedAck(reply, answers, endOffset, clock.nanoTime() + patienceNanos);
-            confirmed.onReached(endOffset, ack);
-            if (!ack.isAnswered()) {
-                hurried.add(ack);
-                schedule(sweepIsSet, this::sweep, SWEEP_NANOS);
-            }
-            return;
+        if (patienceMillis > 0) {
+            timeoutNanos = Math.min(timeoutNanos, TimeUnit.MILLISECONDS.toNanos(patienceMillis));
         }
         ParkedAck ack = new ParkedAck(reply, answers, endOffset, clock.nanoTime() + timeoutNanos);
-        parked.add(ack);
         confirmed.onReached(endOffset, ack);
         dropAnswered();
         if (!ack.isAnswered()) {
-            setTimer(timeoutNanos);
+            parked.add(ack);
+            scheduleSweep();
         }
     }
 
@@ -218,7 +208,7 @@ public final class AckPolicy {
                         "the message is stored, but no slave is in sync: 'mqadmin haStatus' shows them");
     }
 
-    /** Takes another timeout. After a reduction, answers expire no sooner than those before them. */
+    /** Takes another timeout, for the answers that are parked from now on. */
     public void change(Duration timeout) {
         configuredNanos.set(timeout.toNanos());
     }
@@ -230,48 +220,29 @@ public final class AckPolicy {
                 : answers.unsure(responseCode, reason);
     }
 
-    private void setTimer(long delayNanos) {
-        schedule(timerIsSet, this::expire, delayNanos);
-    }
-
-    private void schedule(AtomicBoolean isSet, Runnable task, long delayNanos) {
-        if (!isSet.compareAndSet(false, true)) {
+    private void scheduleSweep() {
+        if (!sweepIsSet.compareAndSet(false, true)) {
             return;
         }
         try {
-            timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+            timer.schedule(this::sweep, SWEEP_NANOS, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             // The broker is closing: closing the store completes all parked answers.
-            isSet.set(false);
+            sweepIsSet.set(false);
         }
     }
 
     private void sweep() {
         sweepIsSet.set(false);
         long now = clock.nanoTime();
-        for (ParkedAck ack : hurried) {
+        for (ParkedAck ack : parked) {
             if (now - ack.deadlineNanos >= 0) {
                 ack.expire();
             }
         }
-        hurried.removeIf(ParkedAck::isAnswered);
-        if (!hurried.isEmpty()) {
-            schedule(sweepIsSet, this::sweep, SWEEP_NANOS);
-        }
-    }
-
-    private void expire() {
-        timerIsSet.set(false);
-        long now = clock.nanoTime();
-        ParkedAck head;
-        while ((head = parked.peek()) != null) {
-            long left = head.deadlineNanos - now;
-            if (left > 0 && !head.isAnswered()) {
-                setTimer(left);
-                return;
-            }
-            head.expire();
-            parked.remove(head);
+        parked.removeIf(ParkedAck::isAnswered);
+        if (!parked.isEmpty()) {
+            scheduleSweep();
         }
     }
 

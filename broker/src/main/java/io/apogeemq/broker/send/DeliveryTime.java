@@ -2,6 +2,7 @@ package io.apogeemq.broker.send;
 
 import io.apogeemq.broker.send.PropertyNames.Treatment;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.server.RequestRefused;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
@@ -23,7 +24,7 @@ final class DeliveryTime {
      * The value of a property that delays a message.
      *
      * @param text contains the property in {@code [start .. end)}; its name ends at {@code nameEnd}
-     * @throws IllegalMessage if it is not a number
+     * @throws RequestRefused if it is not a number
      */
     static long number(byte[] text, int start, int nameEnd, int end) {
         String value = new String(text, nameEnd + 1, end - nameEnd - 1, StandardCharsets.UTF_8);

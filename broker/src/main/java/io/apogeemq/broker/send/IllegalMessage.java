@@ -1,30 +1,28 @@
 package io.apogeemq.broker.send;
 
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.server.RequestRefused;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Rejects a message because of its content; the text says what to change. Without a stack trace,
- * since peers can cause it at will.
+ * Refusals of a message because of its content; the text says what to change.
  */
-final class IllegalMessage extends RuntimeException {
-    private static final long serialVersionUID = 1L;
+final class IllegalMessage {
 
     /** Clients and tools know this text. */
     private static final String KNOWN_TEXT =
             "the message is illegal, maybe msg body or properties length not matched: ";
 
-    private IllegalMessage(String message) {
-        super(message, null, false, false);
-    }
+    private IllegalMessage() {}
 
-    static IllegalMessage propertiesTooLong(int bytes) {
-        return new IllegalMessage(
+    static RequestRefused propertiesTooLong(int bytes) {
+        return illegal(
                 KNOWN_TEXT + "properties of '" + bytes + "' bytes, at most 32767 can be stored");
     }
 
-    static IllegalMessage bodyTooLong(int bytes, int limit) {
-        return new IllegalMessage(
+    static RequestRefused bodyTooLong(int bytes, int limit) {
+        return illegal(
                 KNOWN_TEXT
                         + "body of '"
                         + bytes
@@ -33,12 +31,12 @@ final class IllegalMessage extends RuntimeException {
                         + " are allowed; send less, or raise maxMessageSize");
     }
 
-    static IllegalMessage emptyBody() {
-        return new IllegalMessage("the message has no body: send at least one byte");
+    static RequestRefused emptyBody() {
+        return illegal("the message has no body: send at least one byte");
     }
 
-    static IllegalMessage dueTooLate(long delayMillis, Duration limit) {
-        return new IllegalMessage(
+    static RequestRefused dueTooLate(long delayMillis, Duration limit) {
+        return illegal(
                 "timer message illegal, the delay of '"
                         + TimeUnit.MILLISECONDS.toSeconds(delayMillis)
                         + "' s is longer than timerMaxDelaySec="
@@ -46,32 +44,35 @@ final class IllegalMessage extends RuntimeException {
                         + ": deliver it earlier, or raise the setting");
     }
 
-    static IllegalMessage notANumber(String name, String value) {
-        return new IllegalMessage(
-                "property " + name + " '" + shortened(value) + "' is not an integer");
+    static RequestRefused notANumber(String name, String value) {
+        return illegal("property " + name + " '" + shortened(value) + "' is not an integer");
     }
 
-    static IllegalMessage transactionWithoutProperty() {
-        return new IllegalMessage(
+    static RequestRefused transactionWithoutProperty() {
+        return illegal(
                 "sysFlag marks a transaction, but the message has no property TRAN_MSG=true: send it"
                         + " with a transaction producer");
     }
 
-    static IllegalMessage delayedTransaction() {
-        return new IllegalMessage(
+    static RequestRefused delayedTransaction() {
+        return illegal(
                 "a transactional message can't be delayed: it is delivered when the"
                         + " transaction is committed");
     }
 
-    static IllegalMessage transactionWithoutGroup() {
-        return new IllegalMessage(
+    static RequestRefused transactionWithoutGroup() {
+        return illegal(
                 "a transactional message needs the property PGROUP: only that producer group can"
                         + " end the transaction");
     }
 
-    static IllegalMessage batchToRetryTopic(String topic) {
-        return new IllegalMessage(
+    static RequestRefused batchToRetryTopic(String topic) {
+        return illegal(
                 "a batch cannot be sent to the retry topic '" + topic + "': send single messages");
+    }
+
+    private static RequestRefused illegal(String reason) {
+        return new RequestRefused(ResponseCode.MESSAGE_ILLEGAL, reason);
     }
 
     private static String shortened(String text) {

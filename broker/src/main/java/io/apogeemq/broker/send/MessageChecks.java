@@ -1,8 +1,11 @@
 package io.apogeemq.broker.send;
 
+import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.config.LiveConfig;
-import io.apogeemq.broker.config.TransactionKeys;
+import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.group.RetryRules;
+import io.apogeemq.broker.topic.AutoCreate;
 import io.apogeemq.broker.topic.Namespaces;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.message.PropertyKeys;
@@ -13,25 +16,34 @@ import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicFilterType;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.send.SendHints;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
+import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.remoting.transport.Connection;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
- * Validates sends and chooses the queue. The order of the checks determines the error that a
+ * The first step of a send: finds its topic and validates it. The order of the checks determines the error that a
  * producer sees: broker spec, "Sending" section 2, except that write permissions are checked for
  * every message.
  *
  * <p>Threads: safe for any thread. Errors: {@link RequestRefused}.
  */
 final class MessageChecks {
+    static final Permission PERMISSION =
+            Permission.using(
+                    "Pub on the topic; for a retry topic, Sub on the group and on the topic that the message names as its origin (without one, a super user if the group has `_` in its name); for a dead-letter topic, also Sub on that origin, and a super user for a batch",
+                    MessageChecks::requireRights);
+
     /** The sysFlag bits that a producer may set. */
     private static final int PRODUCER_BITS = SysFlag.COMPRESSED | SysFlag.COMPRESSION_MASK;
 
@@ -40,18 +52,108 @@ final class MessageChecks {
     private static final byte[] RETRY_TOPIC =
             PropertyKeys.RETRY_TOPIC.getBytes(StandardCharsets.US_ASCII);
 
+    private static final byte[] NO_PROPERTIES = {};
+
     private final BrokerIdentity identity;
     private final LiveConfig live;
+    private final Supplier<SendConfig> config;
+    private final AckPolicy acks;
+    private final RetryRules retries;
     private final TopicConfigs topics;
+    private final AutoCreate autoCreate;
+    private final Executor admin;
 
-    MessageChecks(BrokerIdentity identity, LiveConfig live, TopicConfigs topics) {
-        this.topics = topics;
-        this.identity = identity;
-        this.live = live;
+    MessageChecks(Core core, Supplier<SendConfig> config) {
+        this.identity = core.host().identity();
+        this.live = core.host().live();
+        this.config = config;
+        this.acks = core.acks();
+        this.retries = core.groups().retries();
+        this.topics = core.topics().configs();
+        this.autoCreate = new AutoCreate(topics, live);
+        this.admin = core.host().admin();
+    }
+
+    /**
+     * Returns false if the send was handed over, because its topic has to be created first.
+     *
+     * @param onAdminThread takes the send once that topic is durable
+     */
+    boolean check(Send send, RequestProcessor onAdminThread) {
+        requireWritableBroker();
+        acks.requireReplicas();
+        requireOpenToClients(send.header.topic());
+        if (TopicName.isRetry(send.header.topic())) {
+            requireLegalName(send.header.topic());
+            send.header = retries.redirected(send.header, originTopic(send.request));
+        }
+        send.topic = topics.find(send.header.topic()).orElse(null);
+        if (send.topic == null) {
+            createTopicFirst(send, onAdminThread);
+            return false;
+        }
+        send.hints = SendHints.read(send.request.fields());
+        requireQueue(send.topic, send.header.queueId(), send.reply.connection());
+        rewriteProperties(send);
+        if (send.isBatch() && TopicName.isRetry(send.header.topic())) {
+            throw IllegalMessage.batchToRetryTopic(send.header.topic());
+        }
+        requireBody(send.request, config.get());
+        return true;
+    }
+
+    private void createTopicFirst(Send send, RequestProcessor next) {
+        requireLegalName(send.header.topic()); // existing topics have valid names
+        TopicConfig planned = planned(send.header);
+        RequestProcessor creating =
+                (kept, same) -> {
+                    autoCreate.create(planned);
+                    next.process(kept, same);
+                };
+        if (!send.reply.handOver(send.request, admin, creating)) {
+            throw new RequestRefused(
+                    ResponseCode.SYSTEM_BUSY,
+                    "[OVERLOAD]system busy: too many topics are being created, try again later");
+        }
+    }
+
+    private TopicConfig planned(SendMessageRequestHeader header) {
+        String topic = header.topic();
+        if (!TopicName.isRetry(topic) && !TopicName.isDeadLetter(topic)) {
+            return autoCreate
+                    .plan(topic, header.defaultTopic(), header.defaultTopicQueueNums())
+                    .orElseThrow(() -> topicMissing(topic));
+        }
+        autoCreate.requireRoom(topic);
+        return TopicConfig.of(topic, 1, 1, QueuePermission.READ_WRITE);
+    }
+
+    private static void rewriteProperties(Send send) {
+        HeaderFields fields = send.request.fields();
+        int index = fields.indexOf(SendMessageRequestHeader.propertiesField(send.request.code()));
+        if (index < 0) {
+            send.properties.rewrite(NO_PROPERTIES, 0, 0);
+        } else if (TopicName.isDeadLetter(send.header.topic())) {
+            send.properties.rewriteDeadLetter(
+                    fields.bytes(), fields.valueOffset(index), fields.valueLength(index));
+        } else {
+            send.properties.rewrite(
+                    fields.bytes(), fields.valueOffset(index), fields.valueLength(index));
+        }
+    }
+
+    static void requireBody(RemotingCommand request, SendConfig config) {
+        int bytes = request.body().readableBytes();
+        if (bytes == 0) {
+            throw IllegalMessage.emptyBody();
+        }
+        if (bytes > config.maxMessageBytes()) {
+            throw IllegalMessage.bodyTooLong(bytes, config.maxMessageBytes());
+        }
     }
 
     /** Rejects everything if the broker is not writable. */
-    void requireWritableBroker() {
+    private void requireWritableBroker() {
         if (!QueuePermission.isWritable(live.brokerPermission())) {
             throw new RequestRefused(
                     ResponseCode.NO_PERMISSION,
@@ -62,43 +164,41 @@ final class MessageChecks {
         }
     }
 
-    /** Rejects half messages if the settings say so. */
-    void requireTransactions() {
-        if (live.values().bool(TransactionKeys.REJECT_TRANSACTION_MESSAGE)) {
-            throw new RequestRefused(
-                    ResponseCode.NO_PERMISSION,
-                    "the broker["
-                            + identity.address()
-                            + "] sending transaction message is forbidden:"
-                            + " rejectTransactionMessage=true");
+    /** Hot. */
+    private static void requireRights(RemotingCommand request, Rights rights) {
+        String topic =
+                request.fields().requireString(SendMessageRequestHeader.topicField(request.code()));
+        rights.requireTopic(topic, Rights.PUB);
+        if (TopicName.isRetry(topic) || TopicName.isDeadLetter(topic)) {
+            requireOrigin(request, topic, rights);
         }
     }
 
-    /** Consumers take a retry for a message of the topic that it names, and a redrive sends a dead letter there. Hot. */
-    static void requireRights(RemotingCommand request, Rights rights) {
-        HeaderFields fields = request.fields();
-        String topic = fields.requireString(SendMessageRequestHeader.topicField(request.code()));
-        rights.requireTopic(topic, Rights.PUB);
-        boolean isDeadLetter = TopicName.isDeadLetter(topic);
-        if (isDeadLetter
-                && (request.code() == RequestCode.SEND_BATCH_MESSAGE
-                        || SendMessageRequestHeader.read(request.code(), fields).batch())) {
-            rights.requireSuperUser(); // each of its messages may name an origin
-        } else if (isDeadLetter || TopicName.isRetry(topic)) {
-            String origin =
-                    originTopic(fields, SendMessageRequestHeader.propertiesField(request.code()));
-            if (!origin.isEmpty()) {
-                // A client in a namespace writes the name without it.
-                String group = topic.substring(topic.indexOf('%', 1) + 1);
-                rights.requireEitherTopic(Namespaces.inThatOf(group, origin), origin, Rights.SUB);
-            } else if (!isDeadLetter && topic.indexOf('_') >= 0) {
-                rights.requireSuperUser(); // it may also be where another group pops its retries
-            }
+    /**
+     * Consumers take a retry for a message of the topic that it names as its origin, and a redrive sends a dead
+     * letter there. So the sender needs Sub on that topic, and must be a super user if it could be any.
+     */
+    private static void requireOrigin(RemotingCommand request, String topic, Rights rights) {
+        String origin = originTopic(request);
+        // Each message of a batch may name an origin. A retry topic takes no batch, but with `_` in
+        // its name it may also be where another group pops its retries.
+        boolean couldBeAny =
+                TopicName.isDeadLetter(topic)
+                        ? request.code() == RequestCode.SEND_BATCH_MESSAGE
+                                || SendMessageRequestHeader.read(request.code(), request.fields())
+                                        .batch()
+                        : origin.isEmpty() && topic.indexOf('_') >= 0;
+        if (couldBeAny) {
+            rights.requireSuperUser();
+        } else if (!origin.isEmpty()) {
+            // A client in a namespace writes the name without it.
+            String group = topic.substring(topic.indexOf('%', 1) + 1);
+            rights.requireEitherTopic(Namespaces.inThatOf(group, origin), origin, Rights.SUB);
         }
     }
 
     /** Rejects invalid topic names. */
-    static void requireLegalName(String topic) {
+    private static void requireLegalName(String topic) {
         TopicName.problem(topic)
                 .ifPresent(
                         problem -> {
@@ -107,7 +207,7 @@ final class MessageChecks {
     }
 
     /** Rejects topics whose content the broker itself interprets. */
-    static void requireOpenToClients(String topic) {
+    private static void requireOpenToClients(String topic) {
         if (!TopicName.isSendable(topic)) {
             throw new RequestRefused(
                     ResponseCode.NO_PERMISSION,
@@ -118,27 +218,20 @@ final class MessageChecks {
     }
 
     /** The topic of a message that a consumer sends back, empty for other messages. */
-    static String originTopic(HeaderFields fields, String propertiesField) {
-        int index = fields.indexOf(propertiesField);
-        long found =
-                index < 0
-                        ? PropertyScanner.NOT_FOUND
-                        : PropertyScanner.find(
-                                fields.bytes(),
-                                fields.valueOffset(index),
-                                fields.valueLength(index),
-                                RETRY_TOPIC);
-        return found == PropertyScanner.NOT_FOUND
+    private static String originTopic(RemotingCommand request) {
+        HeaderFields fields = request.fields();
+        int index = fields.indexOf(SendMessageRequestHeader.propertiesField(request.code()));
+        return index < 0
                 ? ""
-                : new String(
+                : PropertyScanner.text(
                         fields.bytes(),
-                        PropertyScanner.position(found),
-                        PropertyScanner.length(found),
-                        StandardCharsets.UTF_8);
+                        fields.valueOffset(index),
+                        fields.valueLength(index),
+                        RETRY_TOPIC);
     }
 
     /** The error for a topic that does not exist and can't be created. */
-    RequestRefused topicMissing(String topic) {
+    private RequestRefused topicMissing(String topic) {
         return new RequestRefused(
                 ResponseCode.TOPIC_NOT_EXIST,
                 "topic["
@@ -160,8 +253,8 @@ final class MessageChecks {
         }
     }
 
-    /** The requested queue, or a random one. */
-    int queueId(TopicConfig topic, SendMessageRequestHeader header, Connection connection) {
+    /** @param queueId negative: any */
+    private void requireQueue(TopicConfig topic, int queueId, Connection connection) {
         requireOrdinaryQueues(topic);
         if (!topic.isWritable()) {
             throw new RequestRefused(
@@ -171,7 +264,6 @@ final class MessageChecks {
                             + "] sending message is forbidden: "
                             + topics.explainPermission(topic));
         }
-        int queueId = header.queueId();
         int queues = Math.max(topic.writeQueueNums(), topic.readQueueNums());
         if (queueId >= queues || topic.writeQueueNums() <= 0) {
             throw new RequestRefused(
@@ -183,13 +275,12 @@ final class MessageChecks {
                             + " Producer: "
                             + peer(connection));
         }
-        return queueId >= 0 ? queueId : ThreadLocalRandom.current().nextInt(topic.writeQueueNums());
     }
 
     /**
      * The sysFlag to store. It has no transaction bits: half messages are in a queue, too.
      *
-     * @throws IllegalMessage for a message that RocketMQ would accept and never deliver
+     * @throws RequestRefused for a message that RocketMQ would accept and never deliver
      */
     static int sysFlag(TopicConfig topic, int sent, boolean isTransactional) {
         TransactionType type = SysFlag.transactionType(sent);

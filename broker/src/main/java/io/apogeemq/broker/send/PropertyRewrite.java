@@ -6,6 +6,7 @@ import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.PropertyScanner;
 import io.apogeemq.common.message.UniqueKeys;
+import io.apogeemq.remoting.server.RequestRefused;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -82,7 +83,7 @@ final class PropertyRewrite {
     /**
      * Rewrites {@code text[offset .. offset + textLength)}.
      *
-     * @throws IllegalMessage if the message must not be stored
+     * @throws RequestRefused if the message must not be stored
      */
     void rewrite(byte[] text, int offset, int textLength) {
         collect(text, offset, textLength, MessageProperties.MAX_BYTES);
@@ -231,7 +232,7 @@ final class PropertyRewrite {
     /**
      * Adds when and where the message is to be delivered.
      *
-     * @throws IllegalMessage if there is no room for that
+     * @throws RequestRefused if there is no room for that
      */
     void addDelivery(long dueMillis, String topic, int queueId) {
         append(TIMER_OUT, ascii(Long.toString(dueMillis)));
@@ -241,7 +242,7 @@ final class PropertyRewrite {
     /**
      * Adds where the message is to be delivered later.
      *
-     * @throws IllegalMessage if there is no room for that
+     * @throws RequestRefused if there is no room for that
      */
     void addRealQueue(String topic, int queueId) {
         append(REAL_TOPIC, topic.getBytes(StandardCharsets.UTF_8));
@@ -254,7 +255,7 @@ final class PropertyRewrite {
     /**
      * Adds what a half message needs: where to deliver it, and the id of its transaction.
      *
-     * @throws IllegalMessage if there is no room for that, or nobody could end the transaction
+     * @throws RequestRefused if there is no room for that, or nobody could end the transaction
      */
     void addTransaction(String topic, int queueId) {
         if (!has(PRODUCER_GROUP)) {

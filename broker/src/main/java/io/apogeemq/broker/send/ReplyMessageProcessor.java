@@ -24,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * Passes replies on to the clients that wait for them: SEND_REPLY_MESSAGE (324) and
@@ -45,7 +46,7 @@ public final class ReplyMessageProcessor implements RequestProcessor {
 
     private static final String NOT_STORED = "0"; // in place of an offset id, as in RocketMQ
 
-    private final SendConfig config;
+    private final Supplier<SendConfig> config;
     private final BrokerIdentity identity;
     private final Requesters requesters;
     private final SendProcessor sends;
@@ -55,7 +56,7 @@ public final class ReplyMessageProcessor implements RequestProcessor {
      * @param sends stores the copies
      */
     ReplyMessageProcessor(
-            SendConfig config,
+            Supplier<SendConfig> config,
             BrokerIdentity identity,
             Requesters requesters,
             SendProcessor sends,
@@ -93,7 +94,7 @@ public final class ReplyMessageProcessor implements RequestProcessor {
                     "the reply has no property REPLY_TO_CLIENT, so it is not known who waits for it:"
                             + " copy the property from the request");
         }
-        requireLegalBody(request);
+        MessageChecks.requireBody(request, config.get());
         CompletableFuture<RemotingCommand> stored = new CompletableFuture<>();
         if (storesCopies) {
             sends.process(request, new CopyReply(reply, stored));
@@ -117,7 +118,7 @@ public final class ReplyMessageProcessor implements RequestProcessor {
     /** The topic of a reply only takes its copy. So Pub on any other topic must not be enough to reach a client. */
     static Permission permission(String cluster) {
         String replyTopic = TopicName.replyTopic(cluster);
-        return SendProcessor.PERMISSION
+        return MessageChecks.PERMISSION
                 .and(
                         Permission.using(
                                 "",
@@ -166,14 +167,6 @@ public final class ReplyMessageProcessor implements RequestProcessor {
         }
     }
 
-    private void requireLegalBody(RemotingCommand request) {
-        try {
-            sends.body(request);
-        } catch (IllegalMessage e) {
-            throw new RequestRefused(ResponseCode.MESSAGE_ILLEGAL, e.getMessage());
-        }
-    }
-
     /** The answer once the requester has the reply. */
     private RemotingCommand success(SendMessageRequestHeader header, RemotingCommand ofCopy) {
         return ofCopy.code() == ResponseCode.SUCCESS
@@ -192,8 +185,8 @@ public final class ReplyMessageProcessor implements RequestProcessor {
                         "",
                         "",
                         "",
-                        config.regionId(),
-                        config.traceOn()));
+                        config.get().regionId(),
+                        config.get().traceOn()));
     }
 
     private static boolean isRepliersMistake(int responseCode) {

@@ -1,7 +1,9 @@
 package io.apogeemq.broker.send;
 
 import io.apogeemq.broker.group.ProducerGroups;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Rights;
+import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.transport.Connection;
 import java.nio.charset.StandardCharsets;
@@ -34,11 +36,26 @@ final class Requesters {
     }
 
     /** Notes a request, unless it has no user, or its sender only passes on the request of another client. */
-    void asked(String clientId, String correlationId, String topic, Reply sender) {
-        String user = sender.rights().user();
-        if (!user.isEmpty() && !passesOn(clientId, correlationId, sender)) {
-            note(user, key(clientId, correlationId), topic);
+    void noteIfRequest(Send send) {
+        if (!send.properties.namesRequester()
+                || send.isBatch()
+                || !isRequest(send.request.code(), send.topic.topicName())) {
+            return;
         }
+        String clientId = send.properties.requester();
+        String correlationId = send.properties.correlationId();
+        String user = send.reply.rights().user();
+        if (!user.isEmpty() && !passesOn(clientId, correlationId, send.reply)) {
+            note(user, key(clientId, correlationId), send.topic.topicName());
+        }
+    }
+
+    /** Replies, retries and dead letters name the requester, too, but come from somebody else. */
+    private static boolean isRequest(int code, String topic) {
+        return code != RequestCode.SEND_REPLY_MESSAGE
+                && code != RequestCode.SEND_REPLY_MESSAGE_V2
+                && !TopicName.isRetry(topic)
+                && !TopicName.isDeadLetter(topic);
     }
 
     /** Before its first heartbeat, a sender passes a request on if it may have consumed that from another user. */

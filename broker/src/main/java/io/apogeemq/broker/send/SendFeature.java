@@ -8,29 +8,25 @@ import static io.apogeemq.remoting.code.RequestCode.SEND_MESSAGE_V2;
 import static io.apogeemq.remoting.code.RequestCode.SEND_REPLY_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.SEND_REPLY_MESSAGE_V2;
 
-import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.dedup.Deduplicator;
 import io.apogeemq.broker.dedup.NamedCopies;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.flow.FlowFeature;
-import io.apogeemq.broker.group.RetryRules;
-import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
+import io.apogeemq.common.message.UniqueKeys;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongToIntFunction;
 import java.util.function.Supplier;
 
 /** Accepts messages, on a master. */
 public final class SendFeature {
     private static final Duration DEDUP_WARNING_INTERVAL = Duration.ofMinutes(1);
-
-    private final FeatureHost host;
-    private final Supplier<SendConfig> config;
-    private final Requesters requesters;
-    private final RetryRules retries;
 
     /** What a master's sends need of features that build on this package. */
     public record Needs(OpenTransactions transactions, LongToIntFunction timers) {}
@@ -39,46 +35,73 @@ public final class SendFeature {
     public SendFeature(
             Core core, Supplier<SendConfig> config, FlowFeature flow, Optional<Needs> needs) {
         FeatureHost host = core.host();
-        this.host = host;
-        this.config = config;
-        this.requesters = new Requesters(core.groups().producers());
-        this.retries = core.groups().retries();
-
-        var sends = needs.map(it -> newSends(core.topics(), core.stats(), core.acks(), it));
-        var replies = sends.map(this::newReplies);
-        var admitted = sends.map(it -> flow.admitting(it, it::isBehind, it::lacksReplicas));
-        host.serve(SEND_MESSAGE, admitted, SendProcessor.PERMISSION, IO, MASTER);
-        host.serve(SEND_MESSAGE_V2, admitted, SendProcessor.PERMISSION, IO, MASTER);
-        host.serve(SEND_BATCH_MESSAGE, admitted, SendProcessor.PERMISSION, IO, MASTER);
+        var requesters = new Requesters(core.groups().producers());
+        var deduplicator = needs.map(it -> newDeduplicator(core, it));
+        var sends = needs.map(it -> newSends(core, config, it, requesters, deduplicator.get()));
+        var admitted =
+                sends.map(
+                        it ->
+                                flow.admitting(
+                                        it,
+                                        deduplicator.get()::hasPaused,
+                                        core.acks()::lacksReplicas));
+        boolean storesReplies =
+                host.live().values().bool(BrokerConfigKeys.STORE_REPLY_MESSAGE_ENABLE);
+        var replies =
+                sends.map(
+                        it ->
+                                new ReplyMessageProcessor(
+                                        config, host.identity(), requesters, it, storesReplies));
+        host.serve(SEND_MESSAGE, admitted, MessageChecks.PERMISSION, IO, MASTER);
+        host.serve(SEND_MESSAGE_V2, admitted, MessageChecks.PERMISSION, IO, MASTER);
+        host.serve(SEND_BATCH_MESSAGE, admitted, MessageChecks.PERMISSION, IO, MASTER);
         var replying = ReplyMessageProcessor.permission(host.identity().clusterName());
         host.serve(SEND_REPLY_MESSAGE, replies, replying, IO, MASTER);
         host.serve(SEND_REPLY_MESSAGE_V2, replies, replying, IO, MASTER);
     }
 
-    private SendProcessor newSends(
-            TopicFeature topics, StatsFeature stats, AckPolicy acks, Needs needs) {
-        var sends =
-                new SendProcessor(
-                        config.get(),
-                        host.identity(),
-                        host.store(),
-                        topics.configs(),
-                        host.live(),
-                        stats.counters(),
-                        retries,
-                        needs.transactions,
-                        needs.timers,
-                        acks,
-                        newDeduplicator(topics, stats, needs),
-                        new NamedCopies(host.store(), needs.transactions::isFresh),
-                        requesters,
-                        host.admin(),
-                        host.clock());
-        host.live().onChange(() -> sends.change(config.get()));
-        return sends;
+    private static SendProcessor newSends(
+            Core core,
+            Supplier<SendConfig> config,
+            Needs needs,
+            Requesters requesters,
+            Deduplicator deduplicator) {
+        FeatureHost host = core.host();
+        var namedCopies = new NamedCopies(host.store(), needs.transactions::isFresh);
+        return new SendProcessor(
+                new MessageChecks(core, config),
+                requesters,
+                new Destinations(host, config, needs.transactions, needs.timers),
+                new Repeats(deduplicator, namedCopies),
+                new Appends(core, needs.transactions),
+                new Receipts(core.acks(), host.identity(), config.get()),
+                sendOfEachThread(host, config.get(), deduplicator));
     }
 
-    private Deduplicator newDeduplicator(TopicFeature topics, StatsFeature stats, Needs needs) {
+    private static Supplier<Send> sendOfEachThread(
+            FeatureHost host, SendConfig config, Deduplicator deduplicator) {
+        BrokerIdentity identity = host.identity();
+        var names = new PropertyNames();
+        var deliveryTime = new DeliveryTime(host.clock());
+        var uniqueKeys =
+                new UniqueKeys(
+                        identity.inetAddress(),
+                        ProcessHandle.current().pid(),
+                        host.clock(),
+                        ZoneId.systemDefault(),
+                        () -> ThreadLocalRandom.current().nextInt());
+        byte[] suffix =
+                PropertyRewrite.suffix(config.regionId(), config.traceOn(), identity.clusterName());
+        return () ->
+                new Send(
+                        new PropertyRewrite(names, uniqueKeys, deliveryTime, suffix),
+                        new BatchRewrite(names, suffix),
+                        deduplicator.newClaim());
+    }
+
+    private static Deduplicator newDeduplicator(Core core, Needs needs) {
+        FeatureHost host = core.host();
+        TopicFeature topics = core.topics();
         var deduplicator =
                 new Deduplicator(
                         host.store(),
@@ -91,13 +114,7 @@ public final class SendFeature {
         host.onStart(deduplicator::start);
         host.every(DEDUP_WARNING_INTERVAL, "de-duplication", deduplicator::warnIfFull);
         topics.onDeleted(deduplicator::forget);
-        stats.addStatusRows(deduplicator::statusRows);
+        core.stats().addStatusRows(deduplicator::statusRows);
         return deduplicator;
-    }
-
-    private ReplyMessageProcessor newReplies(SendProcessor sends) {
-        boolean isStored = host.live().values().bool(BrokerConfigKeys.STORE_REPLY_MESSAGE_ENABLE);
-        return new ReplyMessageProcessor(
-                config.get(), host.identity(), requesters, sends, isStored);
     }
 }

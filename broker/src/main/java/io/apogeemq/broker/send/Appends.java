@@ -1,0 +1,107 @@
+package io.apogeemq.broker.send;
+
+import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.stats.BrokerStats;
+import io.apogeemq.broker.stats.MessageType;
+import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.store.MessageAppends;
+import io.apogeemq.store.append.AppendReceipt;
+import io.apogeemq.store.append.BatchAppendRequest;
+import io.apogeemq.store.append.BatchOutcome;
+import io.apogeemq.store.append.RefusalReason;
+
+/**
+ * The fourth step of a send: appends its new messages to the log, and counts them.
+ *
+ * <p>An io thread only stages them. It publishes once per read of a connection, before their answers
+ * are sent (see {@code FeatureHost}): one write and wake-up per message would cost more than storing it.
+ *
+ * <p>Threads: safe for any thread. Errors: {@link RequestRefused} if the store takes nothing.
+ */
+final class Appends {
+    private final MessageAppends store;
+    private final TopicConfigs topics;
+    private final BrokerStats stats;
+    private final OpenTransactions transactions;
+
+    Appends(Core core, OpenTransactions transactions) {
+        this.store = core.host().store();
+        this.topics = core.topics().configs();
+        this.stats = core.stats().counters();
+        this.transactions = transactions;
+    }
+
+    void append(Send send) {
+        if (send.batch == null) {
+            if (send.firstCopy == null) {
+                appendOne(send);
+            }
+        } else if (send.sorted == null) {
+            appendBatch(send, send.batch);
+        } else if (send.sorted.newMessages().hasRemaining()) {
+            appendBatch(send, send.batch.withEncoded(send.sorted.newMessages()));
+        }
+    }
+
+    private void appendOne(Send send) {
+        AppendReceipt receipt = send.receipt;
+        if (send.thread == Send.On.IO) {
+            store.stage(send.message, receipt);
+        } else {
+            store.append(send.message, receipt);
+        }
+        if (!receipt.isStored()) {
+            throw refused(receipt.reason(), receipt.detail());
+        }
+        boolean isHalf = send.waits == Send.Waits.FOR_COMMIT;
+        if (isHalf) {
+            transactions.add(receipt.queueOffset());
+        }
+        send.claim.stored(receipt);
+        if (isHalf) {
+            stats.sent(TopicName.TRANSACTION_HALF, MessageType.TRANSACTION, receipt.recordBytes());
+        } else {
+            count(
+                    send.topic.topicName(),
+                    send.waits == Send.Waits.FOR_TIME,
+                    send.properties,
+                    receipt.recordBytes());
+        }
+    }
+
+    private void count(String topic, boolean isDelayed, PropertyRewrite properties, int bytes) {
+        MessageType undelayed = properties.hasShardingKey() ? MessageType.FIFO : MessageType.NORMAL;
+        stats.sent(topic, isDelayed ? MessageType.DELAY : undelayed, bytes);
+        if (TopicName.isDeadLetter(topic)) { // from a consumer, which may name any origin
+            String origin = properties.originTopic();
+            stats.gaveUp(
+                    topic.substring(TopicName.DEAD_LETTER_PREFIX.length()),
+                    topics.find(origin).isPresent() ? origin : topic);
+        }
+    }
+
+    private void appendBatch(Send send, BatchAppendRequest batch) {
+        BatchOutcome outcome =
+                send.thread == Send.On.IO ? store.stageBatch(batch) : store.appendBatch(batch);
+        if (outcome instanceof BatchOutcome.Refused refusal) {
+            throw refused(refusal.reason(), refusal.detail());
+        }
+        send.appended = (BatchOutcome.Appended) outcome;
+        send.claim.stored(send.appended);
+        stats.sent(batch.topic(), send.appended.physicalOffsets(), send.appended.endOffset());
+    }
+
+    private static RequestRefused refused(RefusalReason reason, String detail) {
+        int code =
+                switch (reason) {
+                    case MESSAGE_TOO_LARGE, PROPERTIES_TOO_LARGE, MALFORMED_BATCH, BAD_ADDRESS ->
+                            ResponseCode.MESSAGE_ILLEGAL;
+                    case DISK_FULL, DISK_SPACE_LOW, NOT_MASTER, FAIL_STOP, CLOSED ->
+                            ResponseCode.SERVICE_NOT_AVAILABLE;
+                };
+        return new RequestRefused(code, detail);
+    }
+}

@@ -1,0 +1,167 @@
+package io.apogeemq.broker.send;
+
+import io.apogeemq.broker.config.TransactionKeys;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
+import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.store.append.AppendRequest;
+import io.apogeemq.store.append.BatchAppendRequest;
+import io.apogeemq.store.append.Crc31;
+import io.apogeemq.store.append.HostAddress;
+import java.nio.ByteBuffer;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongToIntFunction;
+import java.util.function.Supplier;
+
+/**
+ * The second step of a send: decides where its messages are stored.
+ *
+ * <pre>
+ * a batch, or a message that does not wait   the queue that it names, or a random one
+ * a half message                             the half topic
+ * a message with a delay level               the schedule topic, in the queue of its level
+ * a message with a delivery time             the timer topic
+ * </pre>
+ *
+ * A message that waits names its own topic and queue in its properties.
+ *
+ * <p>Threads: safe for any thread. Errors: {@link RequestRefused}.
+ */
+final class Destinations {
+    private static final int MOST_TIMERS_IN_A_SECOND = 1_000_000;
+
+    private final FeatureHost host;
+    private final Supplier<SendConfig> config;
+    private final OpenTransactions transactions;
+    private final LongToIntFunction timersInSecond;
+    private final HostAddress storeHost;
+
+    /** @param timersInSecond number of messages that are already due in a second */
+    Destinations(
+            FeatureHost host,
+            Supplier<SendConfig> config,
+            OpenTransactions transactions,
+            LongToIntFunction timersInSecond) {
+        this.host = host;
+        this.config = config;
+        this.transactions = transactions;
+        this.timersInSecond = timersInSecond;
+        this.storeHost = host.identity().storeHost();
+    }
+
+    void choose(Send send) {
+        int named = send.header.queueId();
+        send.queueId =
+                named >= 0
+                        ? named
+                        : ThreadLocalRandom.current().nextInt(send.topic.writeQueueNums());
+        if (send.isBatch()) {
+            send.batch = batch(send);
+        } else {
+            send.message = single(send);
+        }
+    }
+
+    private AppendRequest single(Send send) {
+        PropertyRewrite properties = send.properties;
+        String topic = send.topic.topicName();
+        boolean mayBeDelayed = !TopicName.isDeadLetter(topic);
+        int level =
+                mayBeDelayed && properties.delayLevel() > 0
+                        ? properties.limitDelayLevel(config.get().delayLevels())
+                        : 0;
+        send.dueMillis = mayBeDelayed && level == 0 ? dueMillis(properties) : Send.NOW;
+        if (properties.opensTransaction(send.header.producerGroup()) && !TopicName.isRetry(topic)) {
+            requireRoomForTransaction(level > 0 || send.dueMillis != Send.NOW);
+            properties.addTransaction(topic, send.queueId);
+            return message(send, TopicName.TRANSACTION_HALF, 0, Send.Waits.FOR_COMMIT);
+        }
+        if (level > 0) {
+            properties.addRealQueue(topic, send.queueId);
+            return message(send, TopicName.SCHEDULE, level - 1, Send.Waits.FOR_TIME);
+        }
+        if (send.dueMillis != Send.NOW) {
+            properties.addDelivery(send.dueMillis, topic, send.queueId);
+            return message(send, TopicName.TIMER_WHEEL, 0, Send.Waits.FOR_TIME);
+        }
+        return message(send, topic, send.queueId, Send.Waits.NOT);
+    }
+
+    private AppendRequest message(Send send, String storedIn, int queueId, Send.Waits waits) {
+        send.waits = waits;
+        SendMessageRequestHeader header = send.header;
+        ByteBuffer body = send.request.body().nioBuffer();
+        return new AppendRequest(
+                storedIn,
+                queueId,
+                header.flag(),
+                MessageChecks.sysFlag(
+                        send.topic, header.sysFlag(), send.properties.isTransactional()),
+                header.bornTimestamp(),
+                send.bornHost(),
+                storeHost,
+                header.reconsumeTimes(),
+                0,
+                body,
+                Crc31.of(body),
+                send.properties.bytes(),
+                0,
+                send.properties.length());
+    }
+
+    private BatchAppendRequest batch(Send send) {
+        SendMessageRequestHeader header = send.header;
+        return new BatchAppendRequest(
+                send.topic.topicName(),
+                send.queueId,
+                MessageChecks.sysFlag(send.topic, header.sysFlag(), false),
+                header.bornTimestamp(),
+                send.bornHost(),
+                storeHost,
+                header.reconsumeTimes(),
+                send.request.body().nioBuffer(),
+                send.batchRewrite);
+    }
+
+    /** When a message is to be delivered, or {@link Send#NOW}. */
+    private long dueMillis(PropertyRewrite properties) {
+        long due = properties.dueMillis();
+        if (due == Send.NOW) {
+            return Send.NOW;
+        }
+        long delay = due - host.clock().millis();
+        if (delay > config.get().longestDelay().toMillis()) {
+            throw IllegalMessage.dueTooLate(delay, config.get().longestDelay());
+        }
+        if (timersInSecond.applyAsInt(due / 1000) >= MOST_TIMERS_IN_A_SECOND) {
+            throw new RequestRefused(
+                    ResponseCode.SYSTEM_ERROR,
+                    "timer flow control: "
+                            + MOST_TIMERS_IN_A_SECOND
+                            + " messages are already due in that second, choose another");
+        }
+        return due;
+    }
+
+    private void requireRoomForTransaction(boolean isDelayed) {
+        if (isDelayed) {
+            throw IllegalMessage.delayedTransaction();
+        }
+        if (host.live().values().bool(TransactionKeys.REJECT_TRANSACTION_MESSAGE)) {
+            throw new RequestRefused(
+                    ResponseCode.NO_PERMISSION,
+                    "the broker["
+                            + host.identity().address()
+                            + "] sending transaction message is forbidden:"
+                            + " rejectTransactionMessage=true");
+        }
+        if (!transactions.hasRoom()) {
+            throw new RequestRefused(
+                    ResponseCode.SYSTEM_BUSY,
+                    "[OVERLOAD]system busy: too many transactions are open ('mqadmin"
+                            + " transactionList' shows them), try again later");
+        }
+    }
+}
