@@ -12,11 +12,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Resource;
 import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader;
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.query.QueryMessageRequestHeader;
 import io.apogeemq.remoting.protocol.query.ViewMessageRequestHeader;
 import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
@@ -183,6 +187,54 @@ class SharedNamesTest {
         assertEquals(NO_PERMISSION, b.call(view(ofA)).code());
         assertEquals(List.of("of b"), bodies(b.call(query(b.retryTopic(), "1")).messages()));
         assertFalse(b.hasHeard("of a"));
+    }
+
+    @Test
+    void aPopRetryOfApachesBrokerIsToldApartByItsGroup() {
+        a.retryByPop("1", "of a");
+        String asApacheStoresIt = "KEYS\0012\0021ST_POP_TIME\0011\2ORIGIN_GROUP\1GA\2";
+        b.asRoot(
+                Tenant.message(
+                        RequestCode.SEND_MESSAGE_V2, b.retryTopic(), asApacheStoresIt, "of a too"));
+        b.send(b.retryTopic(), "2", "RETRY_TOPIC\1B\2", "of b");
+        long ofA =
+                eventually(() -> Tenant.stored(broker, b.retryTopic()), it -> it.size() == 3)
+                        .get(1)
+                        .physicalOffset();
+
+        assertEquals(List.of("of b"), bodies(b.pullAll(b.retryTopic())));
+        assertEquals(NO_PERMISSION, b.sendBack(ofA));
+        assertEquals(NO_PERMISSION, b.call(view(ofA)).code());
+        assertFalse(b.hasHeard("of a"));
+        assertEquals(2, a.pop(32).size());
+    }
+
+    @Test
+    void aCopyJobNeitherReadsNorWritesThePopRetriesOfAnotherGroup() {
+        a.retryByPop("1", "of a");
+        b.allow(Rule.allow(Resource.parse("Cluster:*"), Action.UPDATE));
+
+        assertEquals(NO_PERMISSION, b.call(copy(b.retryTopic(), "B")).code());
+        assertEquals(NO_PERMISSION, b.call(copy("B", b.retryTopic())).code());
+
+        b.allow(Rule.allow(Resource.parse("Topic:A"), SUB));
+        b.succeeds(copy(b.retryTopic(), "B"));
+    }
+
+    private static RemotingCommand copy(String source, String target) {
+        var order =
+                new CopyOrder(
+                        "job",
+                        "broker-a",
+                        source,
+                        target,
+                        false,
+                        List.of(new CopyRange(0, 0, 1)),
+                        CopyOrder.UNLIMITED);
+        return RemotingCommand.request(
+                RequestCode.COPY_JOB,
+                out -> out.put("action", CopyJobRequestHeader.START),
+                order.toJson());
     }
 
     @Test

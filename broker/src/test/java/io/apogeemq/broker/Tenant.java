@@ -118,7 +118,7 @@ final class Tenant implements AutoCloseable {
         allow(Rule.allow(Resource.parse("Topic:" + REPLY_TOPIC), PUB));
     }
 
-    private void asRoot(RemotingCommand request) {
+    void asRoot(RemotingCommand request) {
         Answer answer = broker.call(RequestSignature.sign(request, ROOT));
         assertEquals(SUCCESS, answer.code(), answer.remark());
     }
@@ -195,7 +195,7 @@ final class Tenant implements AutoCloseable {
         return "REPLY_TO_CLIENT\1" + clientId + "\2CORRELATION_ID\1" + id + '\2';
     }
 
-    private static RemotingCommand message(int code, String to, String properties, String body) {
+    static RemotingCommand message(int code, String to, String properties, String body) {
         return RemotingCommand.request(
                 code, BrokerFixture.sendHeader(to, 0).asV2(properties), body.getBytes(ISO_8859_1));
     }

@@ -14,6 +14,7 @@ import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.STOP;
 import io.apogeemq.broker.copyjob.run.CopyEngine;
 import io.apogeemq.broker.copyjob.run.Job;
 import io.apogeemq.broker.copyjob.run.JobSpec;
+import io.apogeemq.broker.redelivery.PopRetries;
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
@@ -153,6 +154,8 @@ final class CopyJobProcessor implements RequestProcessor {
             CopyOrder order = CopyOrder.fromJson(request.bodyBytes());
             rights.requireTopic(order.sourceTopic(), Rights.SUB);
             rights.requireTopic(order.targetTopic(), Rights.PUB);
+            PopRetries.requireAllPopped(order.sourceTopic(), rights);
+            PopRetries.requireAllPopped(order.targetTopic(), rights);
         }
     }
 }

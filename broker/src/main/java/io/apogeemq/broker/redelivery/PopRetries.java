@@ -1,5 +1,6 @@
 package io.apogeemq.broker.redelivery;
 
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.PropertyScanner;
 import io.apogeemq.common.topic.TopicName;
@@ -17,6 +18,8 @@ public final class PopRetries {
     private static final byte[] DELAYED_FOR =
             PropertyKeys.REAL_TOPIC.getBytes(StandardCharsets.US_ASCII);
 
+    private static final byte[] POPPED_BY = "ORIGIN_GROUP".getBytes(StandardCharsets.US_ASCII);
+
     private PopRetries() {}
 
     /** Whether the name is ambiguous, and rules limit the sender. Hot. */
@@ -29,7 +32,7 @@ public final class PopRetries {
      * group that pulls, which delays it.
      */
     public static boolean isForeign(String storedIn, String popped, byte[] properties, int length) {
-        String origin = origin(properties, length); // RocketMQ's copies name none
+        String origin = origin(storedIn, properties, length);
         return (!origin.isEmpty() && !origin.equals(popped))
                 || PropertyScanner.text(properties, 0, length, DELAYED_FOR).equals(storedIn);
     }
@@ -45,7 +48,7 @@ public final class PopRetries {
 
     /** The same for the properties of a message in a retry topic. */
     public static Optional<String> poppedTopic(String storedIn, byte[] properties, int length) {
-        String origin = origin(properties, length);
+        String origin = origin(storedIn, properties, length);
         boolean isPopRetry =
                 !origin.isEmpty()
                         && storedIn.endsWith('_' + origin)
@@ -53,7 +56,23 @@ public final class PopRetries {
         return isPopRetry ? Optional.of(origin) : Optional.empty();
     }
 
-    private static String origin(byte[] properties, int length) {
-        return PropertyScanner.text(properties, 0, length, ORIGIN);
+    /** For a request that reads or writes a whole topic: Sub on each topic whose POP retries it may hold. */
+    public static void requireAllPopped(String topic, Rights rights) {
+        if (mayBeShared(topic, rights) && topic.indexOf('+') < 0) {
+            for (int at = topic.indexOf('_'); at >= 0; at = topic.indexOf('_', at + 1)) {
+                rights.requireTopic(topic.substring(at + 1), Rights.SUB);
+            }
+        }
+    }
+
+    /** RocketMQ's POP retries name their group instead. Empty if they name neither. */
+    private static String origin(String storedIn, byte[] properties, int length) {
+        String named = PropertyScanner.text(properties, 0, length, ORIGIN);
+        if (!named.isEmpty()) {
+            return named;
+        }
+        String prefix =
+                GroupName.retryTopic(PropertyScanner.text(properties, 0, length, POPPED_BY)) + '_';
+        return storedIn.startsWith(prefix) ? storedIn.substring(prefix.length()) : "";
     }
 }

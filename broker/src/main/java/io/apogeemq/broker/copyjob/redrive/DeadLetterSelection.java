@@ -60,6 +60,10 @@ public final class DeadLetterSelection implements Selection {
         }
         String target = target(letter);
         String problem = targets.problem(target);
+        if (problem.isEmpty() && order.target().isEmpty()) {
+            problem =
+                    targets.doubt(order.group(), DeadLetterFilter.originTopic(letter.properties()));
+        }
         if (!problem.isEmpty()) {
             return new Impossible(problem);
         }

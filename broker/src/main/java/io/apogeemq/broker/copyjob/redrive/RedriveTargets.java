@@ -55,6 +55,15 @@ public final class RedriveTargets {
                 : full;
     }
 
+    /** Why {@link #originalTopic} is only a guess; empty if it is not. */
+    String doubt(String group, String origin) {
+        String meant = originalTopic(group, origin);
+        return origin.isEmpty() || meant.equals(origin) || hasOffsets.test(group, meant)
+                ? ""
+                : "the message names topic '%s' without a namespace, and its group has no offsets in '%s': name a target topic"
+                        .formatted(origin, meant);
+    }
+
     boolean exists(String topic) {
         return topics.find(topic).isPresent();
     }

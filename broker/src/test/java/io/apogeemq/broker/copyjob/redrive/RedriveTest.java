@@ -95,6 +95,9 @@ class RedriveTest {
 
         assertEquals(0, redrive("ns%Workers", DeadLetterFilter.ALL, "").sent());
         broker.createTopic("ns%Orders", 1, 6);
+        // Its sender may have had a right on Orders alone.
+        assertEquals(0, redrive("ns%Workers", DeadLetterFilter.ALL, "").sent());
+        commit("ns%Workers", "ns%Orders", 0);
         assertEquals(1, redrive("ns%Workers", DeadLetterFilter.ALL, "").sent());
 
         assertEquals(List.of("m0"), texts("ns%Orders", 0, 0, 1));
@@ -118,20 +121,24 @@ class RedriveTest {
     @Test
     void aGroupWithAPercentSignMayConsumeOutsideANamespace() {
         makeDeadLetters("half%Workers", 1);
-        CommandHeader commit =
-                out -> {
-                    out.put("consumerGroup", "half%Workers");
-                    out.put("topic", "Orders");
-                    out.put("queueId", "0");
-                    out.put("commitOffset", "1");
-                };
-        assertEquals(
-                ResponseCode.SUCCESS,
-                broker.call(RequestCode.UPDATE_CONSUMER_OFFSET, commit).code());
+        commit("half%Workers", "Orders", 1);
 
         assertEquals(1, redrive("half%Workers", DeadLetterFilter.ALL, "").sent());
 
         assertEquals(List.of("m0"), texts("Orders", 0, 1, 2));
+    }
+
+    private void commit(String group, String topic, long offset) {
+        CommandHeader commit =
+                out -> {
+                    out.put("consumerGroup", group);
+                    out.put("topic", topic);
+                    out.put("queueId", "0");
+                    out.put("commitOffset", Long.toString(offset));
+                };
+        assertEquals(
+                ResponseCode.SUCCESS,
+                broker.call(RequestCode.UPDATE_CONSUMER_OFFSET, commit).code());
     }
 
     @Test
