@@ -26,14 +26,19 @@
         <module>broker</module>
         <module>broker/grpc</module>
         <module>client</module>
+        <module>distribution/server</module>
+        <module>distribution/admin</module>
+        <module>distribution/console</module>
+        <module>distribution/bench</module>
         <module>client/shaded</module>
-        <module>distribution/src/test/peers/rocketmq5</module>
-        <module>distribution/src/test/peers/rocketmq4</module>
-        <module>distribution/src/test/peers/proxy</module>
-        <module>distribution/src/test/peers/sdk</module>
-        <module>distribution/src/test/peers/sdk-old</module>
+        <module>distribution/e2e/peers/rocketmq5</module>
+        <module>distribution/e2e/peers/rocketmq4</module>
+        <module>distribution/e2e/peers/proxy</module>
+        <module>distribution/e2e/peers/sdk</module>
+        <module>distribution/e2e/peers/sdk-old</module>
         <module>distribution/testkit</module>
         <module>distribution</module>
+        <module>distribution/e2e</module>
     </modules>
 
     <properties>
@@ -86,6 +91,9 @@
 
         <!-- A module with micro-benchmarks sets this to false. -->
         <bench.skip>true</bench.skip>
+
+        <!-- A module whose fixtures the tests of other modules use sets this to false. -->
+        <test.jar.skip>true</test.jar.skip>
 
         <!-- Whether the tests marked @Nightly run. -->
         <nightly>false</nightly>
@@ -164,6 +172,55 @@
                 <groupId>io.apogeemq</groupId>
                 <artifactId>apogeemq-client</artifactId>
                 <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.apogeemq</groupId>
+                <artifactId>apogeemq-server</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.apogeemq</groupId>
+                <artifactId>apogeemq-server</artifactId>
+                <version>${project.version}</version>
+                <type>test-jar</type>
+            </dependency>
+            <dependency>
+                <groupId>io.apogeemq</groupId>
+                <artifactId>apogeemq-admin</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.apogeemq</groupId>
+                <artifactId>apogeemq-admin</artifactId>
+                <version>${project.version}</version>
+                <type>test-jar</type>
+            </dependency>
+            <dependency>
+                <groupId>io.apogeemq</groupId>
+                <artifactId>apogeemq-console</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.apogeemq</groupId>
+                <artifactId>apogeemq-console</artifactId>
+                <version>${project.version}</version>
+                <type>test-jar</type>
+            </dependency>
+            <dependency>
+                <groupId>io.apogeemq</groupId>
+                <artifactId>apogeemq-bench</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.apogeemq</groupId>
+                <artifactId>apogeemq-distribution</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.apogeemq</groupId>
+                <artifactId>apogeemq-distribution</artifactId>
+                <version>${project.version}</version>
+                <type>test-jar</type>
             </dependency>
 
             <dependency>
@@ -325,6 +382,16 @@
                             <compress>false</compress>
                         </archive>
                     </configuration>
+                    <executions>
+                        <execution>
+                            <goals>
+                                <goal>test-jar</goal>
+                            </goals>
+                            <configuration>
+                                <skip>${test.jar.skip}</skip>
+                            </configuration>
+                        </execution>
+                    </executions>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
@@ -544,10 +611,10 @@
             </build>
         </profile>
         <profile>
-            <!-- What distribution/bin/compare-with-kafka needs. -->
+            <!-- What distribution/bench/bin/compare-with-kafka needs. -->
             <id>kafka</id>
             <modules>
-                <module>distribution/src/test/peers/kafka</module>
+                <module>distribution/bench/kafka</module>
             </modules>
         </profile>
         <profile>
@@ -598,7 +665,7 @@
                 <crash.clusters>10000</crash.clusters>
                 <copy.seeds>500</copy.seeds>
                 <pop.seeds>1000</pop.seeds>
-                <!-- These need the servers: distribution/bin/check-tools installs them. -->
+                <!-- These need the servers: distribution/checks/check-tools installs them. -->
                 <test.mariadb>true</test.mariadb>
                 <test.postgres>true</test.postgres>
                 <test.compilers>-XX:TieredStopAtLevel=4</test.compilers>

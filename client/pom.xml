@@ -14,6 +14,10 @@
     <name>ApogeeMQ client</name>
     <description>Producer, consumers and AdminClient: the jar an application depends on</description>
 
+    <properties>
+        <test.jar.skip>false</test.jar.skip>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.apogeemq</groupId>
@@ -83,20 +87,4 @@
             <scope>test</scope>
         </dependency>
     </dependencies>
-
-    <build>
-        <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-jar-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <goals>
-                            <goal>test-jar</goal>
-                        </goals>
-                    </execution>
-                </executions>
-            </plugin>
-        </plugins>
-    </build>
 </project>

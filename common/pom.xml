@@ -15,6 +15,7 @@
     <description>Vocabulary: messages, topics, groups, configuration reading, errors, watermarks</description>
 
     <properties>
+        <test.jar.skip>false</test.jar.skip>
         <!-- A second JVM would cost more than these tests. -->
         <test.forks>1</test.forks>
     </properties>
@@ -50,20 +51,4 @@
             <scope>test</scope>
         </dependency>
     </dependencies>
-
-    <build>
-        <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-jar-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <goals>
-                            <goal>test-jar</goal>
-                        </goals>
-                    </execution>
-                </executions>
-            </plugin>
-        </plugins>
-    </build>
 </project>

@@ -12,145 +12,29 @@
 
     <artifactId>apogeemq-distribution</artifactId>
     <name>ApogeeMQ distribution</name>
-    <description>Where everything meets: mqadmin, standalone, scripts, archives, end-to-end tests</description>
+    <description>All modules together: the archive, and the programs that start the console</description>
 
     <properties>
-        <!-- This module is built alone, and most of its tests wait. -->
-        <test.forks>7</test.forks>
-        <!-- Each end-to-end test starts further processes. -->
-        <it.forks>5</it.forks>
-        <!-- The long tests, in the packages simulation and below e2e, come first. -->
-        <test.order>reversealphabetical</test.order>
-        <!-- How many queues ManyQueuesIT fills. -->
-        <manyQueues>2000</manyQueues>
-        <!-- How often FailoverIT plays each fault. -->
-        <failover.rounds>1</failover.rounds>
-        <!-- How often KilledMasterIT and CopyIT kill a broker. -->
-        <dedup.kills>1</dedup.kills>
-        <copy.kills>2</copy.kills>
-        <!-- How many seeds DifferentialIT plays. -->
-        <differential.seeds>3</differential.seeds>
-        <!-- SoakIT: how long it runs (0: not at all), messages a second, and the seed of its faults (0: any). -->
-        <soak.minutes>0</soak.minutes>
-        <soak.rate>2000</soak.rate>
-        <soak.seed>0</soak.seed>
+        <test.jar.skip>false</test.jar.skip>
+        <test.forks>2</test.forks>
     </properties>
 
     <dependencies>
         <dependency>
             <groupId>io.apogeemq</groupId>
-            <artifactId>apogeemq-common</artifactId>
+            <artifactId>apogeemq-server</artifactId>
         </dependency>
         <dependency>
             <groupId>io.apogeemq</groupId>
-            <artifactId>apogeemq-remoting</artifactId>
+            <artifactId>apogeemq-admin</artifactId>
         </dependency>
         <dependency>
             <groupId>io.apogeemq</groupId>
-            <artifactId>apogeemq-store</artifactId>
+            <artifactId>apogeemq-console</artifactId>
         </dependency>
         <dependency>
             <groupId>io.apogeemq</groupId>
-            <artifactId>apogeemq-namesrv</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.apogeemq</groupId>
-            <artifactId>apogeemq-broker</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.apogeemq</groupId>
-            <artifactId>apogeemq-grpc</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.apogeemq</groupId>
-            <artifactId>apogeemq-client</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec-http</artifactId>
-        </dependency>
-        <dependency>
-            <!-- BoringSSL. The JDK's ciphers, which other platforms use, are slow until the second compiler has run. -->
-            <groupId>io.netty</groupId>
-            <artifactId>netty-tcnative-boringssl-static</artifactId>
-            <classifier>linux-x86_64</classifier>
-            <scope>runtime</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>io.netty</groupId>
-                    <artifactId>netty-tcnative-boringssl-static</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
-        <dependency>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-tcnative-boringssl-static</artifactId>
-            <classifier>linux-aarch_64</classifier>
-            <scope>runtime</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>io.netty</groupId>
-                    <artifactId>netty-tcnative-boringssl-static</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
-        <dependency>
-            <groupId>io.prometheus</groupId>
-            <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.prometheus</groupId>
-            <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
-            <exclusions>
-                <!-- They take exemplars from OpenTelemetry, which the servers don't have. -->
-                <exclusion>
-                    <groupId>io.prometheus</groupId>
-                    <artifactId>prometheus-metrics-tracer-otel</artifactId>
-                </exclusion>
-                <exclusion>
-                    <groupId>io.prometheus</groupId>
-                    <artifactId>prometheus-metrics-tracer-otel-agent</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
-        <dependency>
-            <groupId>gg.jte</groupId>
-            <artifactId>jte-runtime</artifactId>
-            <version>${jte.version}</version>
-        </dependency>
-        <dependency>
-            <groupId>org.webjars.npm</groupId>
-            <artifactId>htmx.org</artifactId>
-            <version>${htmx.version}</version>
-        </dependency>
-        <dependency>
-            <groupId>org.webjars.npm</groupId>
-            <artifactId>uplot</artifactId>
-            <version>${uplot.version}</version>
-        </dependency>
-        <dependency>
-            <!-- Quoting and escaping in the console's exports. -->
-            <groupId>de.siegmar</groupId>
-            <artifactId>fastcsv</artifactId>
-            <version>4.4.0</version>
-        </dependency>
-        <dependency>
-            <groupId>org.slf4j</groupId>
-            <artifactId>slf4j-api</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>commons-cli</groupId>
-            <artifactId>commons-cli</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.hdrhistogram</groupId>
-            <artifactId>HdrHistogram</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.apogeemq</groupId>
-            <artifactId>apogeemq-common</artifactId>
-            <type>test-jar</type>
-            <scope>test</scope>
+            <artifactId>apogeemq-bench</artifactId>
         </dependency>
         <dependency>
             <groupId>io.apogeemq</groupId>
@@ -160,13 +44,19 @@
         </dependency>
         <dependency>
             <groupId>io.apogeemq</groupId>
-            <artifactId>apogeemq-client</artifactId>
+            <artifactId>apogeemq-server</artifactId>
             <type>test-jar</type>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>io.apogeemq</groupId>
-            <artifactId>apogeemq-store</artifactId>
+            <artifactId>apogeemq-admin</artifactId>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.apogeemq</groupId>
+            <artifactId>apogeemq-console</artifactId>
             <type>test-jar</type>
             <scope>test</scope>
         </dependency>
@@ -197,77 +87,6 @@
                 </exclusion>
             </exclusions>
         </dependency>
-        <!-- The peers run in processes of their own; these only have Maven build them first. -->
-        <dependency>
-            <groupId>io.apogeemq</groupId>
-            <artifactId>apogeemq-peer-rocketmq5</artifactId>
-            <version>${project.version}</version>
-            <type>pom</type>
-            <scope>test</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
-        <dependency>
-            <groupId>io.apogeemq</groupId>
-            <artifactId>apogeemq-peer-rocketmq4</artifactId>
-            <version>${project.version}</version>
-            <type>pom</type>
-            <scope>test</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
-        <dependency>
-            <groupId>io.apogeemq</groupId>
-            <artifactId>apogeemq-peer-proxy</artifactId>
-            <version>${project.version}</version>
-            <type>pom</type>
-            <scope>test</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
-        <dependency>
-            <groupId>io.apogeemq</groupId>
-            <artifactId>apogeemq-peer-sdk</artifactId>
-            <version>${project.version}</version>
-            <type>pom</type>
-            <scope>test</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
-        <dependency>
-            <groupId>io.apogeemq</groupId>
-            <artifactId>apogeemq-peer-sdk-old</artifactId>
-            <version>${project.version}</version>
-            <type>pom</type>
-            <scope>test</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
-        <dependency>
-            <groupId>com.tngtech.archunit</groupId>
-            <artifactId>archunit</artifactId>
-            <scope>test</scope>
-        </dependency>
         <dependency>
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter</artifactId>
@@ -279,67 +98,14 @@
             <scope>test</scope>
         </dependency>
         <dependency>
-            <groupId>net.jqwik</groupId>
-            <artifactId>jqwik</artifactId>
+            <groupId>com.tngtech.archunit</groupId>
+            <artifactId>archunit</artifactId>
             <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.seleniumhq.selenium</groupId>
-            <artifactId>selenium-chrome-driver</artifactId>
-            <version>${selenium.version}</version>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.seleniumhq.selenium</groupId>
-            <artifactId>selenium-support</artifactId>
-            <version>${selenium.version}</version>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <!-- Reads what Helm and Docker Compose render. -->
-            <groupId>org.yaml</groupId>
-            <artifactId>snakeyaml</artifactId>
-            <version>2.5</version>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>com.h2database</groupId>
-            <artifactId>h2</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.postgresql</groupId>
-            <artifactId>postgresql</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>ch.qos.logback</groupId>
-            <artifactId>logback-classic</artifactId>
         </dependency>
     </dependencies>
 
     <build>
         <plugins>
-            <plugin>
-                <!-- The console's templates become Java classes, which javac checks. -->
-                <groupId>gg.jte</groupId>
-                <artifactId>jte-maven-plugin</artifactId>
-                <version>${jte.version}</version>
-                <executions>
-                    <execution>
-                        <phase>generate-sources</phase>
-                        <goals>
-                            <goal>generate</goal>
-                        </goals>
-                        <configuration>
-                            <sourceDirectory>${project.basedir}/src/main/jte</sourceDirectory>
-                            <contentType>Html</contentType>
-                            <trimControlStructures>true</trimControlStructures>
-                            <packageName>io.apogeemq.console.templates</packageName>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
             <plugin>
                 <!-- The archive's notices and SBOM. A library with a licence that is not listed fails the build. -->
                 <groupId>org.codehaus.mojo</groupId>
@@ -443,79 +209,6 @@
                     </execution>
                 </executions>
             </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-dependency-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <!-- For measuring scripts whose load is in the test sources. -->
-                        <id>write-test-class-path</id>
-                        <phase>package</phase>
-                        <goals>
-                            <goal>build-classpath</goal>
-                        </goals>
-                        <configuration>
-                            <outputFile>${project.build.directory}/test-classpath.txt</outputFile>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-failsafe-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <goals>
-                            <goal>integration-test</goal>
-                            <goal>verify</goal>
-                        </goals>
-                        <configuration>
-                            <argLine>${test.jvm.args}</argLine>
-                            <forkCount>${it.forks}</forkCount>
-                            <runOrder>${test.order}</runOrder>
-                            <trimStackTrace>false</trimStackTrace>
-                            <redirectTestOutputToFile>true</redirectTestOutputToFile>
-                            <environmentVariables>
-                                <!-- For our scripts. -->
-                                <JAVA_OPT>${test.compilers}</JAVA_OPT>
-                            </environmentVariables>
-                            <systemPropertyVariables>
-                                <nightly>${nightly}</nightly>
-                                <manyQueues>${manyQueues}</manyQueues>
-                                <failover.rounds>${failover.rounds}</failover.rounds>
-                                <dedup.kills>${dedup.kills}</dedup.kills>
-                                <copy.kills>${copy.kills}</copy.kills>
-                                <differential.seeds>${differential.seeds}</differential.seeds>
-                                <soak.minutes>${soak.minutes}</soak.minutes>
-                                <soak.rate>${soak.rate}</soak.rate>
-                                <soak.seed>${soak.seed}</soak.seed>
-                                <test.postgres>${test.postgres}</test.postgres>
-                                <apogeemq.archive>${project.build.directory}/apogeemq-${project.version}.tar.gz</apogeemq.archive>
-                                <peer.rocketmq5.dir>${project.basedir}/src/test/peers/rocketmq5/target</peer.rocketmq5.dir>
-                                <peer.rocketmq4.dir>${project.basedir}/src/test/peers/rocketmq4/target</peer.rocketmq4.dir>
-                                <peer.proxy.dir>${project.basedir}/src/test/peers/proxy/target</peer.proxy.dir>
-                                <peer.sdk.dir>${project.basedir}/src/test/peers/sdk/target</peer.sdk.dir>
-                                <peer.sdk-old.dir>${project.basedir}/src/test/peers/sdk-old/target</peer.sdk-old.dir>
-                            </systemPropertyVariables>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <profile>
-            <!-- What is too long for every build, at its full size. -->
-            <id>nightly</id>
-            <properties>
-                <manyQueues>100000</manyQueues>
-                <failover.rounds>10</failover.rounds>
-                <dedup.kills>20</dedup.kills>
-                <copy.kills>20</copy.kills>
-                <differential.seeds>200</differential.seeds>
-                <soak.minutes>60</soak.minutes>
-            </properties>
-        </profile>
-    </profiles>
 </project>

@@ -15,6 +15,7 @@
     <description>Frames, codes, headers, bodies; server and client over Netty</description>
 
     <properties>
+        <test.jar.skip>false</test.jar.skip>
         <bench.skip>false</bench.skip>
         <!-- Remoting and store are built side by side. -->
         <test.forks>2</test.forks>
@@ -133,20 +134,4 @@
             <scope>test</scope>
         </dependency>
     </dependencies>
-
-    <build>
-        <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-jar-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <goals>
-                            <goal>test-jar</goal>
-                        </goals>
-                    </execution>
-                </executions>
-            </plugin>
-        </plugins>
-    </build>
 </project>

@@ -15,11 +15,6 @@
             <fileMode>0755</fileMode>
             <excludes>
                 <exclude>run-tests</exclude>
-                <exclude>check-*</exclude>
-                <exclude>compare-*</exclude>
-                <exclude>measure.sh</exclude>
-                <exclude>memory-cgroup.sh</exclude>
-                <exclude>measure-*</exclude>
             </excludes>
         </fileSet>
         <fileSet>

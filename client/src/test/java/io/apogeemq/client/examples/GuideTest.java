@@ -17,7 +17,7 @@ class GuideTest {
     private static final Path EXAMPLES = Path.of("src/test/java/io/apogeemq/client/examples");
     private static final Path KIT = Path.of("../distribution/testkit/src");
     private static final Path PROGRAMS = Path.of("../distribution/examples");
-    private static final Path PEERS = Path.of("../distribution/src/test/peers");
+    private static final Path PEERS = Path.of("../distribution/e2e/peers");
     private static final Path GUIDE = Path.of("../docs/guide");
     private static final Pattern PROGRAM = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 

@@ -74,7 +74,7 @@ public final class PostgresServer implements AutoCloseable {
                 .orElseThrow(
                         () ->
                                 new IOException(
-                                        "no initdb; run distribution/bin/check-tools --nightly"));
+                                        "no initdb; run distribution/checks/check-tools --nightly"));
     }
 
     private Process start(String program, String arguments) throws IOException {

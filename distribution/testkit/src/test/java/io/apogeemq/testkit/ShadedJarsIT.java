@@ -27,7 +27,7 @@ class ShadedJarsIT {
     private static final String JAR = "-" + System.getProperty("apogeemq.version") + ".jar";
     private static final String KIT = "target/apogeemq-testkit" + JAR;
     private static final String CLIENT = "../../client/shaded/target/apogeemq-client-shaded" + JAR;
-    private static final Path PEER = Path.of("../src/test/peers/rocketmq4/target/classpath.txt");
+    private static final Path PEER = Path.of("../e2e/peers/rocketmq4/target/classpath.txt");
 
     @Test
     void containNothingThatAnotherJarCouldHave() throws IOException {

@@ -1,0 +1,95 @@
+package io.apogeemq.simulation;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+
+/** A second copy of all our classes, in which the broker is compiled with every {@link Mistake}. */
+final class FaultyBuild extends ClassLoader {
+    private static final Path SOURCES = Path.of("../../broker/src/main/java/io/apogeemq/broker");
+    private static final String PROPERTY = "simulation.mistake";
+
+    private final Path directory;
+
+    FaultyBuild(Path directory) throws IOException {
+        super(FaultyBuild.class.getClassLoader());
+        this.directory = directory;
+        Set<String> edited = new TreeSet<>();
+        for (Mistake mistake : Mistake.values()) {
+            for (Mistake.Edit edit : mistake.edits()) {
+                edited.add(plant(mistake, edit).toString());
+            }
+        }
+        String[] arguments =
+                Stream.concat(
+                                Stream.of(
+                                        "-proc:none",
+                                        "-encoding",
+                                        "UTF-8",
+                                        "-d",
+                                        directory.toString()),
+                                edited.stream())
+                        .toArray(String[]::new);
+        if (ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments) != 0) {
+            throw new AssertionError("the mistakes don't compile");
+        }
+    }
+
+    private Path plant(Mistake mistake, Mistake.Edit edit) throws IOException {
+        Path original = SOURCES.resolve(edit.source() + ".java");
+        Path copy = directory.resolve(original.getFileName());
+        Matcher piece =
+                Pattern.compile(edit.piece(), Pattern.LITERAL)
+                        .matcher(Files.readString(Files.exists(copy) ? copy : original));
+        if (!piece.find()) {
+            throw new AssertionError(original + " has changed: adapt " + mistake);
+        }
+        String isTried = "\"%s\".equals(System.getProperty(\"%s\"))".formatted(mistake, PROPERTY);
+        return Files.writeString(
+                copy, piece.replaceFirst(edit.replacement().replace("WRONG", isTried)));
+    }
+
+    /** Plays a seed with one mistake; returns what the simulation has noticed. */
+    Optional<Throwable> play(Mistake mistake, long seed) throws ReflectiveOperationException {
+        Method play =
+                loadClass(Scenario.class.getName())
+                        .getDeclaredMethod("play", long.class, boolean.class);
+        play.setAccessible(true);
+        System.setProperty(PROPERTY, mistake.name());
+        try {
+            play.invoke(null, seed, false);
+            return Optional.empty();
+        } catch (InvocationTargetException e) {
+            return Optional.of(e.getCause().getCause());
+        } finally {
+            System.clearProperty(PROPERTY);
+        }
+    }
+
+    @Override
+    protected synchronized Class<?> loadClass(String name, boolean resolve)
+            throws ClassNotFoundException {
+        if (!name.startsWith("io.apogeemq.") || findLoadedClass(name) != null) {
+            return super.loadClass(name, resolve);
+        }
+        String file = name.replace('.', '/') + ".class";
+        Path faulty = directory.resolve(file);
+        try (InputStream in =
+                Files.exists(faulty) ? Files.newInputStream(faulty) : getResourceAsStream(file)) {
+            byte[] code = in.readAllBytes();
+            return defineClass(name, code, 0, code.length);
+        } catch (IOException e) {
+            throw new ClassNotFoundException(name, e);
+        }
+    }
+}

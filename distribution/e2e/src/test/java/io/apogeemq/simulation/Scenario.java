@@ -1,0 +1,230 @@
+package io.apogeemq.simulation;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One seed: clients work while faults strike. When the faults are over the cluster must recover by
+ * itself, and all brokers must have the same messages, each once, and none that a consumer has skipped.
+ */
+final class Scenario {
+    private static final Logger log = LoggerFactory.getLogger(Scenario.class);
+    private static final long FAULTY_TIME = 15 * Timeline.SECOND;
+    private static final long RECOVERY_TIME = 10 * Timeline.SECOND;
+
+    private final Timeline time;
+    private final Network network;
+    private final Layout layout;
+    private final List<BrokerHost> brokers = new ArrayList<>();
+    private final Promises promises;
+    private final ControllerGroup controllers;
+    private final Operator operator;
+    private final Producers producers;
+    private final Reader reader;
+    private final Administrator administrator;
+    private final List<Poppers> poppers;
+    private long expiredBelow; // queue offset
+
+    private Scenario(Timeline time) {
+        this.time = time;
+        this.network = new Network(time);
+        this.layout = Layout.draw(time);
+        for (int number = 1; number <= layout.brokers(); number++) {
+            brokers.add(new BrokerHost(time, network, layout, number));
+        }
+        this.promises = new Promises(time, layout, brokers);
+        this.controllers =
+                new ControllerGroup(
+                        time,
+                        network,
+                        layout.kind() == Layout.Kind.ELECTED_UNCLEANLY,
+                        promises::decided);
+        this.operator =
+                new Operator(
+                        new SimulatedProcess(time, network, "127.0.4.3"),
+                        brokers,
+                        controllers,
+                        promises);
+        this.producers = new Producers(time, network, brokers, promises);
+        this.administrator = new Administrator(time, network, brokers, promises);
+        this.reader = new Reader(time, network, brokers, promises);
+        this.poppers =
+                layout.hasPops()
+                        ? List.of(
+                                new Poppers(time, network, promises, false),
+                                new Poppers(time, network, promises, true))
+                        : List.of();
+    }
+
+    /**
+     * Plays a seed, and returns the fingerprint of its history.
+     *
+     * @param isPrinted whether the logs of all servers are, with simulated times
+     */
+    static long play(long seed, boolean isPrinted) {
+        Timeline time = new Timeline(seed);
+        SimulationLog output = new SimulationLog(time, isPrinted);
+        Scenario scenario = new Scenario(time);
+        try {
+            time.run(scenario::run);
+            return time.fingerprint();
+        } catch (CompletionException e) {
+            throw new AssertionError(
+                    scenario.layout
+                            + ": "
+                            + e.getCause().getMessage()
+                            + "\n  replay: mvn -pl distribution/e2e -am package -Dsurefire.failIfNoSpecifiedTests=false -Dtest=SimulationTest -Dcrash.seed="
+                            + seed,
+                    e.getCause());
+        } finally {
+            output.close();
+        }
+    }
+
+    private void run() {
+        log.info("{}", layout);
+        SimulatedProcess nameServer = new SimulatedProcess(time, network, NameServer.HOST);
+        new NameServer().start(nameServer);
+        controllers.restart(0);
+        brokers.forEach(BrokerHost::start);
+        producers.start();
+        reader.start();
+        poppers.forEach(Poppers::start);
+        administrator.start();
+        operator.watchController();
+        watchEpochs();
+        if (!layout
+                .isElected()) { // without a common message, stores can't be told from foreign ones
+            await(() -> outage(0));
+            time.sleep(Timeline.SECOND);
+        }
+
+        Optional<StaleStores> stale =
+                layout.hasStorageFaults()
+                        ? Optional.of(
+                                new StaleStores(
+                                        time, layout, brokers, nameServer, operator, promises))
+                        : Optional.empty();
+        stale.ifPresent(it -> it.backUpWithin(FAULTY_TIME));
+        new Faults(time, network, layout, brokers, controllers, operator, promises)
+                .play(FAULTY_TIME);
+
+        log.info("the faults are over");
+        long healedAt = time.now();
+        await(() -> outage(healedAt));
+        if (!poppers.isEmpty()) { // a store may be wiped next
+            expiredBelow = brokers.stream().mapToLong(operator::queueStart).max().orElseThrow();
+        }
+        stale.ifPresent(this::recoverFrom);
+        if (layout.isElected() && layout.isSyncFlush() && time.oneIn(4)) {
+            hangDiskOfMaster();
+        }
+        producers.stop();
+        administrator.stop();
+        poppers.forEach(this::awaitAllPopped);
+        await(this::difference);
+        await(administrator::difference);
+        promises.checkAll();
+    }
+
+    private void awaitAllPopped(Poppers group) {
+        await(() -> group.difference(queueOfMaster()));
+        List<String> queue = queueOfMaster();
+        await(() -> group.difference(queue));
+        group.check(queue, promises.terms());
+    }
+
+    /** Without what an earlier master has deleted: retention does not wait for leases. */
+    private List<String> queueOfMaster() {
+        long first = Math.max(expiredBelow, operator.queueStart(promises.master()));
+        return operator.queue(promises.master(), first);
+    }
+
+    private void recoverFrom(StaleStores stale) {
+        stale.strike();
+        long startedAt = time.now();
+        await(() -> outage(startedAt));
+        brokers.forEach(BrokerHost::caughtUp);
+    }
+
+    /** A fault that does not end by itself: another broker has to lead. */
+    private void hangDiskOfMaster() {
+        BrokerHost master = promises.master();
+        master.process().stall("flush", 10 * RECOVERY_TIME);
+        time.sleep(RECOVERY_TIME);
+        await(() -> promises.master() == master ? "a master whose disk hangs stays" : "");
+        master.kill(0);
+        long restartedAt = time.now();
+        await(() -> outage(restartedAt));
+    }
+
+    private void watchEpochs() {
+        promises.checkEpoch();
+        time.after(50 * Timeline.MILLISECOND, this::watchEpochs);
+    }
+
+    /** Waits until there is no problem: an empty text. */
+    private void await(Supplier<String> problem) {
+        long deadline = time.now() + RECOVERY_TIME;
+        for (String now = problem.get(); !now.isEmpty(); now = problem.get()) {
+            time.check(time.now() < deadline, now::toString);
+            time.sleep(Timeline.SECOND / 2);
+        }
+    }
+
+    private String outage(long since) {
+        if (promises.hadTotalLoss() && layout.kind() != Layout.Kind.ASYNC_MASTER) {
+            // Nobody gives way to a stale store.
+            boolean isAnyStale = brokers.stream().anyMatch(BrokerHost::isStale);
+            brokers.stream()
+                    .filter(it -> it.isStale() || !isAnyStale)
+                    .filter(operator::isRefusing)
+                    .forEach(BrokerHost::forgetConfirmed);
+        }
+        if (producers.lastSuccessAt() <= since) {
+            return "no send succeeds";
+        }
+        return operator.slavesInSync() == brokers.size() - 1 ? "" : "a slave is not in sync";
+    }
+
+    private String difference() {
+        long first = operator.queueStart(promises.master());
+        List<String> queue = operator.queue(promises.master(), first);
+        Set<String> stored = new HashSet<>();
+        List<String> doubled = queue.stream().filter(name -> !stored.add(name)).toList();
+        List<String> lost =
+                promises.names().stream()
+                        .filter(name -> !stored.contains(name) && !Producers.isRolledBack(name))
+                        .toList();
+        List<String> skipped =
+                queue.stream().filter(name -> !reader.received().contains(name)).toList();
+        time.check(
+                queue.stream().noneMatch(Producers::isRolledBack),
+                () -> "a message that was rolled back is delivered");
+        if (!doubled.isEmpty() || !lost.isEmpty() || !skipped.isEmpty()) {
+            return "doubled " + doubled + ", lost " + lost + ", skipped " + skipped;
+        }
+        for (BrokerHost broker : brokers) {
+            // An earlier master may have deleted more than this one.
+            long logStart = Math.max(broker.logStart(), promises.master().logStart());
+            long from = Math.max(first, operator.queueStart(broker));
+            if (!broker.log().tailMap(logStart).equals(promises.master().log().tailMap(logStart))) {
+                return broker + " has another log";
+            }
+            if (operator.committedOffset(broker) != first + queue.size()) {
+                return broker + " has another consume offset";
+            }
+            if (!operator.queue(broker, from).equals(queue.stream().skip(from - first).toList())) {
+                return broker + " has another queue";
+            }
+        }
+        return "";
+    }
+}

@@ -1,2 +1,0 @@
-/** RocketMQ 5's SDKs as witnesses of the gateway. Their programs are in {@code src/test/peers}. */
-package io.apogeemq.e2e.sdk;
