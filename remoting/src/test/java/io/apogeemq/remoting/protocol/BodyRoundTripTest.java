@@ -160,9 +160,14 @@ class BodyRoundTripTest {
                                 5L,
                                 new MessageQueue("T", "b", 1),
                                 6L));
-        var body = new ResetOffsetBody(offsets);
+        String list =
+                """
+                {"offsetTable":[{"brokerName":"b","offset":5,"queueId":0,"topic":"T"},
+                {"brokerName":"b","offset":6,"queueId":1,"topic":"T"}]}""";
 
-        assertEquals(body, ResetOffsetBody.fromJson(body.toListJson()));
+        assertEquals(
+                new ResetOffsetBody(offsets),
+                ResetOffsetBody.fromJson(list.getBytes(StandardCharsets.UTF_8)));
     }
 
     @Test

@@ -55,9 +55,4 @@ public final class HostAddress {
         System.arraycopy(encoded, 0, target, position, encoded.length);
         return position + encoded.length;
     }
-
-    /** Appends the stored form at the buffer's position. */
-    public void writeTo(ByteBuffer target) {
-        target.put(encoded);
-    }
 }

@@ -239,11 +239,6 @@ final class BatchWriter {
         return starts[count];
     }
 
-    /** Size of one record. */
-    int recordBytes(int index) {
-        return (int) INT.get(records, starts[index]);
-    }
-
     /** Assigns queue offsets and copies all records into the buffer. Append lock held. */
     void copyTo(
             ByteBuffer map,

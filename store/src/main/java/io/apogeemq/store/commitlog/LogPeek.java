@@ -4,7 +4,6 @@ import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.store.commitlog.RecordScanner.RecordCheck;
 import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -15,7 +14,6 @@ public final class LogPeek implements AutoCloseable {
     private final List<LogFile> log;
     private final LogWindow window;
     private final RecordScanner scanner;
-    private ByteBuffer record = ByteBuffer.allocate(0);
 
     /**
      * @param scanner parses the records
@@ -56,7 +54,6 @@ public final class LogPeek implements AutoCloseable {
             }
             window.need(file, position, size, file.bytes());
             int i = window.index(position);
-            record = window.bytes().slice(i, size);
             return scanner.inspect(window.bytes(), i, i + size, physicalOffset, true)
                     == RecordCheck.VALID;
         } catch (NoSuchFileException deletedMeanwhile) {
@@ -75,11 +72,6 @@ public final class LogPeek implements AutoCloseable {
 
     public RecordScanner scanner() {
         return scanner;
-    }
-
-    /** The bytes of the record, valid until the next call. */
-    public ByteBuffer record() {
-        return record;
     }
 
     @Override

@@ -326,11 +326,6 @@ public final class LogWalk implements AutoCloseable {
         return window.bytes().slice(i, scanner.recordBytes());
     }
 
-    /** The file of the record of this step. */
-    public LogFile file() {
-        return log.get(Math.min(index, log.size() - 1));
-    }
-
     /** Current offset: everything before it has been read. */
     public long position() {
         return searching ? searchAt : at;

@@ -254,9 +254,4 @@ public final class MappedFile {
     public boolean isMapped() {
         return leases.get() > 0;
     }
-
-    /** Current leases, without the owner's. */
-    public int leaseCount() {
-        return Math.max(0, leases.get() - 1);
-    }
 }

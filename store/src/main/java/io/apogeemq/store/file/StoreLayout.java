@@ -81,10 +81,6 @@ public record StoreLayout(Path rootDir, Path commitLogDir) {
         return rootDir.resolve("timerlog");
     }
 
-    public Path epochFile() {
-        return rootDir.resolve("epochFileCheckpoint");
-    }
-
     public Path confirmedFile() {
         return rootDir.resolve("confirmedOffset");
     }

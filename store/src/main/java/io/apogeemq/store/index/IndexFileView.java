@@ -150,11 +150,6 @@ public final class IndexFileView implements AutoCloseable {
         return load(entry).getInt(at(entry) + IndexFile.OLDER);
     }
 
-    /** Position of an entry in the file. */
-    public long positionOf(int entry) {
-        return size.entryAt(entry);
-    }
-
     /** Reads a part of the slot table. */
     public void readSlots(int from, int count, int[] target) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(count * IndexSize.SLOT_BYTES);

@@ -19,14 +19,6 @@ public record QueryResult(List<MappedSlice> records, long indexTimestamp, long i
         records = List.copyOf(records);
     }
 
-    public int bytes() {
-        int bytes = 0;
-        for (MappedSlice record : records) {
-            bytes += record.length();
-        }
-        return bytes;
-    }
-
     @Override
     public void close() {
         records.forEach(MappedSlice::close);

@@ -535,11 +535,6 @@ public final class ConsumeQueueTable implements DerivedStore {
         return queueFiles.hasForceFailed();
     }
 
-    /** Number of queues with entries that are not on disk. */
-    public int dirtyCount() {
-        return dirty.size();
-    }
-
     /** Memory used by tail buffers. */
     public long tailBytes() {
         return tails.bytes();

@@ -61,9 +61,4 @@ final class EntryWindow {
     boolean hasMessage(int index) {
         return recordBytes[index] > 0 && recordBytes[index] != ConsumeQueueEntry.NO_MESSAGE;
     }
-
-    /** Whether the entry is invalid. */
-    boolean isImpossible(int index) {
-        return recordBytes[index] <= 0 || physicalOffsets[index] < 0;
-    }
 }

@@ -276,11 +276,6 @@ public final class StoreVerifier implements AutoCloseable {
         return progress;
     }
 
-    /** End of the log; known after the log phase. */
-    public long logEnd() {
-        return walk.position();
-    }
-
     @Override
     public void close() throws IOException {
         for (DerivedCheck derived : checks) {

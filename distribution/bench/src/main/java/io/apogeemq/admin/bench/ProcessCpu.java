@@ -80,10 +80,6 @@ final class ProcessCpu {
         return false;
     }
 
-    OptionalLong pid() {
-        return pid;
-    }
-
     /** User and system time so far. */
     CpuReading read() {
         if (pid.isEmpty()) {

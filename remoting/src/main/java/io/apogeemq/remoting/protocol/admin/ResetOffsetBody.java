@@ -50,23 +50,4 @@ public record ResetOffsetBody(SortedMap<MessageQueue, Long> offsetTable) impleme
         MessageQueueJson.writeOffsets(out, offsetTable);
         out.endObject();
     }
-
-    /** The form for C++ consumers. */
-    public byte[] toListJson() {
-        return WireJson.bytes(
-                out -> {
-                    out.beginObject().name("offsetTable").beginArray();
-                    offsetTable.forEach((queue, offset) -> writeRow(out, queue, offset));
-                    out.endArray().endObject();
-                });
-    }
-
-    private static void writeRow(JsonOut out, MessageQueue queue, long offset) {
-        out.beginObject()
-                .member("brokerName", queue.brokerName())
-                .member("offset", offset)
-                .member("queueId", queue.queueId())
-                .member("topic", queue.topic())
-                .endObject();
-    }
 }

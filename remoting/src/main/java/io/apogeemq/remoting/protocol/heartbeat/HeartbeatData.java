@@ -39,27 +39,6 @@ public record HeartbeatData(
                 in.booleanOr("withoutSub", false));
     }
 
-    /**
-     * A fingerprint of groups and subscriptions: the hash of the JSON form without client id and
-     * versions.
-     */
-    public int computeFingerprint() {
-        List<ConsumerData> withoutVersions =
-                consumerDataSet.stream().map(HeartbeatData::withoutVersions).toList();
-        return WireJson.text(new HeartbeatData("", producerDataSet, withoutVersions, 0, false))
-                .hashCode();
-    }
-
-    private static ConsumerData withoutVersions(ConsumerData data) {
-        return new ConsumerData(
-                data.groupName(),
-                data.consumeType(),
-                data.messageModel(),
-                data.consumeFromWhere(),
-                data.subscriptionDataSet().stream().map(sub -> sub.withSubVersion(0)).toList(),
-                data.unitMode());
-    }
-
     @Override
     public void write(JsonOut out) {
         out.beginObject()

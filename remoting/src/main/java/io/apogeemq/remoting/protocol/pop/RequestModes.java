@@ -4,7 +4,6 @@ import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.JsonValue;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +26,6 @@ public record RequestModes(Map<String, Map<String, RequestMode>> byTopic) implem
                         byTopic.computeIfAbsent(it.topic(), any -> new TreeMap<>())
                                 .put(it.consumerGroup(), it));
         return new RequestModes(byTopic);
-    }
-
-    public static RequestModes fromJson(byte[] body) {
-        return read(WireJson.object(body));
     }
 
     public static RequestModes read(JsonObject in) {
