@@ -6,6 +6,7 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import java.io.PrintStream;
 import java.util.Optional;
@@ -124,6 +125,16 @@ public final class Invocation implements AutoCloseable {
             text.accept(out);
         }
         out.flush();
+    }
+
+    /** The same for a JSON object, of which {@code members} writes the members. */
+    public void answerMembers(Consumer<JsonOut> members, Consumer<PrintStream> text) {
+        answer(
+                json -> {
+                    members.accept(json.beginObject());
+                    json.endObject();
+                },
+                text);
     }
 
     /** Prints a line of text output; ignored for JSON. */

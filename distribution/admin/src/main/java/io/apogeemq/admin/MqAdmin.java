@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.commons.cli.Option;
 import org.apache.commons.cli.Options;
 
 /**
@@ -173,8 +172,7 @@ public final class MqAdmin {
                                 + ")"));
         options.addOption(Identity.option());
         options.addOption(OptionTexts.value("output", "text or json (default: text)"));
-        options.addOption(
-                Option.builder().longOpt("verbose").desc("show the trace of an error").get());
+        options.addOption(OptionTexts.flag(null, "verbose", "show the trace of an error"));
         options.addOption(OptionTexts.flag("h", "help", "show this help"));
         return options;
     }

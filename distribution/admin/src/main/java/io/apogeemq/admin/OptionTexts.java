@@ -1,5 +1,6 @@
 package io.apogeemq.admin;
 
+import java.util.List;
 import org.apache.commons.cli.Option;
 import org.apache.commons.cli.OptionGroup;
 
@@ -29,10 +30,22 @@ public final class OptionTexts {
 
     /** Either one broker or the masters of a cluster; exactly one is required. */
     public static OptionGroup brokerOrCluster() {
-        OptionGroup group = new OptionGroup();
-        group.addOption(value("b", "brokerAddr", "on this broker, host:port"));
-        group.addOption(value("c", "clusterName", "on every master of this cluster"));
+        return oneOf(
+                value("b", "brokerAddr", "on this broker, host:port"),
+                value("c", "clusterName", "on every master of this cluster"));
+    }
+
+    /** Options of which exactly one is required. */
+    public static OptionGroup oneOf(Option... alternatives) {
+        OptionGroup group = atMostOneOf(alternatives);
         group.setRequired(true);
+        return group;
+    }
+
+    /** Options that exclude each other. */
+    public static OptionGroup atMostOneOf(Option... alternatives) {
+        OptionGroup group = new OptionGroup();
+        List.of(alternatives).forEach(group::addOption);
         return group;
     }
 }

@@ -3,12 +3,16 @@ package io.apogeemq.admin;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.json.JsonOut;
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -96,6 +100,11 @@ public final class Targets {
         return addresses;
     }
 
+    /** What the servers are called in the output: brokers, nameServers or controllers. */
+    public String kind() {
+        return kind;
+    }
+
     /** Applies the change to each broker. */
     public void each(Consumer<String> change) {
         for (String address : addresses) {
@@ -105,6 +114,13 @@ public final class Targets {
                 failures.put(address, e);
             }
         }
+    }
+
+    /** Like {@link #each}, for a question. Returns the answers by address. */
+    public <T> SortedMap<String, T> ask(Function<String, T> question) {
+        SortedMap<String, T> answers = new TreeMap<>();
+        each(address -> answers.put(address, question.apply(address)));
+        return answers;
     }
 
     /** Writes successes and failures as JSON members. */
@@ -121,12 +137,12 @@ public final class Targets {
      * members, and fails unless all succeeded.
      */
     public void finish(Invocation call, Consumer<JsonOut> members) {
-        call.answer(
-                json -> {
-                    members.accept(writeDone(json.beginObject()));
-                    json.endObject();
-                },
-                out -> {});
+        finish(call, members, out -> {});
+    }
+
+    /** The same for a command that also has a text to print. */
+    public void finish(Invocation call, Consumer<JsonOut> members, Consumer<PrintStream> text) {
+        call.answerMembers(json -> members.accept(writeDone(json)), text);
         requireAll();
     }
 

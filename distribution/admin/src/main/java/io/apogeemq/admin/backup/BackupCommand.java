@@ -26,7 +26,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.commons.cli.Options;
 
 /** The command that backs up running masters, each into a folder of its name. */
 public final class BackupCommand {
@@ -62,28 +61,17 @@ public final class BackupCommand {
     private BackupCommand() {}
 
     public static Command command() {
-        return new Command(
-                Subject.CLUSTER,
-                "backup",
-                "copy what is new on running masters into a folder, for mqstore restore",
-                new Options()
-                        .addOptionGroup(OptionTexts.brokerOrCluster())
-                        .addOption(
-                                OptionTexts.required("d", "dir", "gets one folder per broker name"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "keep",
-                                        "delete all but so many backups (default: keep all)"))
-                        .addOption(ReadRate.option())
-                        .addOption(
-                                OptionTexts.flag(
-                                        "v",
-                                        "verify",
-                                        "read what was copied before, and fetch damaged parts again")),
-                List.of(
+        return Command.named("backup", Subject.CLUSTER)
+                .purpose("copy what is new on running masters into a folder, for mqstore restore")
+                .with(OptionTexts.brokerOrCluster())
+                .required("d", "dir", "gets one folder per broker name")
+                .value("keep", "delete all but so many backups (default: keep all)")
+                .with(ReadRate.option())
+                .flag("v", "verify", "read what was copied before, and fetch damaged parts again")
+                .examples(
                         "-c DefaultCluster -d /mnt/backups --keep 168",
-                        "-b 192.0.2.1:10911 -d /mnt/backups --verify"),
-                BackupCommand::run);
+                        "-b 192.0.2.1:10911 -d /mnt/backups --verify")
+                .runs(BackupCommand::run);
     }
 
     private static void run(Invocation call) {
@@ -107,13 +95,8 @@ public final class BackupCommand {
                 failures.put(target, e.getMessage());
             }
         }
-        call.answer(
-                json ->
-                        json.beginObject()
-                                .objectsByName("brokers", taken)
-                                .texts("failed", failures)
-                                .endObject(),
-                out -> {});
+        call.answerMembers(
+                json -> json.objectsByName("brokers", taken).texts("failed", failures), out -> {});
         if (!failures.isEmpty()) {
             throw new CommandFailed(
                     failures.entrySet().stream()

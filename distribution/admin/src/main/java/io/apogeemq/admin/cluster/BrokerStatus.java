@@ -7,14 +7,12 @@ import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.client.admin.Cluster;
 import java.io.PrintStream;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import org.apache.commons.cli.Options;
+import java.util.function.Function;
 
 /**
  * Shows the status and counters of brokers, or their settings. Threads: confined to the main
@@ -46,43 +44,55 @@ public final class BrokerStatus {
     }
 
     private static Command command(String name, String purpose, Consumer<Invocation> action) {
-        return new Command(
-                Subject.CLUSTER,
-                name,
-                purpose,
-                new Options().addOptionGroup(OptionTexts.brokerOrCluster()),
-                List.of("-b 192.0.2.1:10911", "-c DefaultCluster"),
-                action);
+        return Command.named(name, Subject.CLUSTER)
+                .purpose(purpose)
+                .with(OptionTexts.brokerOrCluster())
+                .examples("-b 192.0.2.1:10911", "-c DefaultCluster")
+                .runs(action);
     }
 
-    /**
-     * @param head header for each broker, if not empty
-     * @param line line format for the broker's address, a key and its value
-     */
     private static void run(
             Invocation call,
             BiFunction<Cluster, String, SortedMap<String, String>> question,
             String head,
             String line) {
-        Targets targets = Targets.of(call);
-        Map<String, SortedMap<String, String>> byAddress = new TreeMap<>();
-        targets.each(
-                address -> byAddress.put(address, question.apply(call.admin().cluster(), address)));
-        call.answer(
+        show(
+                call,
+                Targets.of(call),
+                address -> question.apply(call.admin().cluster(), address),
+                head,
+                line);
+    }
+
+    /** Shows the settings of servers of any kind. */
+    static void showSettings(
+            Invocation call,
+            Targets servers,
+            Function<String, SortedMap<String, String>> settings) {
+        show(call, servers, settings, SETTINGS_HEAD, SETTINGS_LINE);
+    }
+
+    /**
+     * @param head header for each server, if not empty
+     * @param line line format for the server's address, a key and its value
+     */
+    private static void show(
+            Invocation call,
+            Targets servers,
+            Function<String, SortedMap<String, String>> question,
+            String head,
+            String line) {
+        Map<String, SortedMap<String, String>> byAddress = servers.ask(question);
+        call.answerMembers(
                 json -> {
-                    json.beginObject().name("brokers").beginObject();
+                    json.name(servers.kind()).beginObject();
                     byAddress.forEach(json::texts);
-                    json.endObject().endObject();
+                    json.endObject();
                 },
                 out ->
                         byAddress.forEach(
                                 (address, values) -> print(out, address, values, head, line)));
-        targets.requireAll();
-    }
-
-    /** Prints the settings of a server of any kind. */
-    static void printSettings(PrintStream out, String address, SortedMap<String, String> values) {
-        print(out, address, values, SETTINGS_HEAD, SETTINGS_LINE);
+        servers.requireAll();
     }
 
     private static void print(

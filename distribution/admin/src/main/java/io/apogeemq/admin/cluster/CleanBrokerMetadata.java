@@ -2,11 +2,8 @@ package io.apogeemq.admin.cluster;
 
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
-import java.util.List;
-import org.apache.commons.cli.Options;
 
 /** Makes the controllers forget brokers that will not return. Threads: confined to the main thread. */
 public final class CleanBrokerMetadata {
@@ -14,28 +11,18 @@ public final class CleanBrokerMetadata {
     private CleanBrokerMetadata() {}
 
     public static Command command() {
-        return new Command(
-                Subject.NAME_SERVERS,
-                "cleanBrokerMetadata",
-                "make the controllers forget stopped brokers that will not return",
-                new Options()
-                        .addOption(
-                                OptionTexts.required(
-                                        "a", "controllerAddress", "any controller, host:port"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "b",
-                                        "brokerControllerIdsToClean",
-                                        "their ids, separated by ';' (default: the whole broker group)"))
-                        .addOption(OptionTexts.required("bn", "brokerName", "their broker name"))
-                        .addOption(OptionTexts.value("c", "clusterName", "their cluster"))
-                        .addOption(
-                                OptionTexts.flag(
-                                        "l",
-                                        "cleanLivingBroker",
-                                        "also forget brokers that still run")),
-                List.of("-a localhost:9878 -b 2 -bn broker-a -c DefaultCluster"),
-                CleanBrokerMetadata::run);
+        return Command.named("cleanBrokerMetadata", Subject.NAME_SERVERS)
+                .purpose("make the controllers forget stopped brokers that will not return")
+                .required("a", "controllerAddress", "any controller, host:port")
+                .value(
+                        "b",
+                        "brokerControllerIdsToClean",
+                        "their ids, separated by ';' (default: the whole broker group)")
+                .required("bn", "brokerName", "their broker name")
+                .value("c", "clusterName", "their cluster")
+                .flag("l", "cleanLivingBroker", "also forget brokers that still run")
+                .examples("-a localhost:9878 -b 2 -bn broker-a -c DefaultCluster")
+                .runs(CleanBrokerMetadata::run);
     }
 
     private static void run(Invocation call) {
@@ -52,12 +39,8 @@ public final class CleanBrokerMetadata {
                         name,
                         ids,
                         call.arguments().has("cleanLivingBroker"));
-        call.answer(
-                json ->
-                        json.beginObject()
-                                .member("brokerName", name)
-                                .member("removed", ids)
-                                .endObject(),
+        call.answerMembers(
+                json -> json.member("brokerName", name).member("removed", ids),
                 out ->
                         out.println(
                                 "removed "

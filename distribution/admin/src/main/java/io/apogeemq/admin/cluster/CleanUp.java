@@ -6,7 +6,6 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
-import java.util.List;
 import java.util.function.BiConsumer;
 import org.apache.commons.cli.OptionGroup;
 import org.apache.commons.cli.Options;
@@ -53,13 +52,11 @@ public final class CleanUp {
 
     private static Command command(
             String name, String purpose, BiConsumer<Invocation, String> action) {
-        return new Command(
-                Subject.CLUSTER,
-                name,
-                purpose,
-                options(),
-                List.of("-c DefaultCluster", "-b 192.0.2.1:10911"),
-                call -> run(call, action));
+        return Command.named(name, Subject.CLUSTER)
+                .purpose(purpose)
+                .with(options())
+                .examples("-c DefaultCluster", "-b 192.0.2.1:10911")
+                .runs(call -> run(call, action));
     }
 
     private static Options options() {
@@ -73,12 +70,7 @@ public final class CleanUp {
         Targets targets = targets(call);
         targets.each(address -> action.accept(call, address));
         targets.requireAll();
-        call.answer(
-                json -> {
-                    json.beginObject();
-                    targets.writeDone(json).endObject();
-                },
-                out -> out.println("success"));
+        targets.finish(call, json -> {}, out -> out.println("success"));
     }
 
     private static Targets targets(Invocation call) {

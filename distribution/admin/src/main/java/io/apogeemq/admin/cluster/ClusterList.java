@@ -3,7 +3,6 @@ package io.apogeemq.admin.cluster;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Cluster;
@@ -11,7 +10,6 @@ import io.apogeemq.common.error.MqException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.commons.cli.Options;
 
 /**
  * Lists brokers with their load, including those that don't respond.
@@ -22,18 +20,13 @@ public final class ClusterList {
     private ClusterList() {}
 
     public static Command command() {
-        return new Command(
-                Subject.CLUSTER,
-                "clusterList",
-                "list brokers with version, load and disk usage",
-                new Options()
-                        .addOption(
-                                OptionTexts.flag(
-                                        "m", "moreStats", "messages per day instead of load"))
-                        .addOption(Repetition.option())
-                        .addOption(OptionTexts.value("c", "clusterName", "only this cluster")),
-                List.of("", "-m -i 10"),
-                Repetition.of(ClusterList::list));
+        return Command.named("clusterList", Subject.CLUSTER)
+                .purpose("list brokers with version, load and disk usage")
+                .flag("m", "moreStats", "messages per day instead of load")
+                .with(Repetition.option())
+                .value("c", "clusterName", "only this cluster")
+                .examples("", "-m -i 10")
+                .runs(Repetition.of(ClusterList::list));
     }
 
     private static void list(Invocation call) {

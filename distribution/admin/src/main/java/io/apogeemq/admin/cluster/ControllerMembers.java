@@ -14,34 +14,28 @@ public final class ControllerMembers {
     private ControllerMembers() {}
 
     public static Command show() {
-        return new Command(
-                Subject.NAME_SERVERS,
-                "getControllerMetaData",
-                "show the controllers and their leader",
-                options(),
-                List.of("-a localhost:9878"),
-                call -> print(call, call.admin().controllers().metadata(controller(call))));
+        return Command.named("getControllerMetaData", Subject.NAME_SERVERS)
+                .purpose("show the controllers and their leader")
+                .with(options())
+                .examples("-a localhost:9878")
+                .runs(call -> print(call, call.admin().controllers().metadata(controller(call))));
     }
 
     public static Command add() {
-        return new Command(
-                Subject.NAME_SERVERS,
-                "addController",
-                "add a running, empty controller to the group",
-                memberOptions()
-                        .addOption(OptionTexts.required("p", "peerAddress", "its host:port")),
-                List.of("-a localhost:9878 -i n1 -p localhost:9868"),
-                ControllerMembers::runAdd);
+        return Command.named("addController", Subject.NAME_SERVERS)
+                .purpose("add a running, empty controller to the group")
+                .with(memberOptions())
+                .required("p", "peerAddress", "its host:port")
+                .examples("-a localhost:9878 -i n1 -p localhost:9868")
+                .runs(ControllerMembers::runAdd);
     }
 
     public static Command remove() {
-        return new Command(
-                Subject.NAME_SERVERS,
-                "removeController",
-                "remove a controller from the group",
-                memberOptions(),
-                List.of("-a localhost:9878 -i n1"),
-                ControllerMembers::runRemove);
+        return Command.named("removeController", Subject.NAME_SERVERS)
+                .purpose("remove a controller from the group")
+                .with(memberOptions())
+                .examples("-a localhost:9878 -i n1")
+                .runs(ControllerMembers::runRemove);
     }
 
     private static Options options() {
@@ -71,14 +65,12 @@ public final class ControllerMembers {
     private static void print(Invocation call, ControllerMetadataResponseHeader group) {
         List<String> peers =
                 Stream.of(group.peers().split(";")).filter(peer -> !peer.isEmpty()).toList();
-        call.answer(
+        call.answerMembers(
                 json ->
-                        json.beginObject()
-                                .member("group", group.group())
+                        json.member("group", group.group())
                                 .member("leaderAddress", group.controllerLeaderAddress())
                                 .member("leaderId", group.controllerLeaderId())
-                                .strings("peers", peers)
-                                .endObject(),
+                                .strings("peers", peers),
                 out -> {
                     out.println("#ControllerGroup\t" + group.group());
                     out.println("#ControllerLeaderId\t" + group.controllerLeaderId());

@@ -2,32 +2,22 @@ package io.apogeemq.admin.cluster;
 
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
-import java.util.List;
-import org.apache.commons.cli.Options;
 
 /** Makes a broker the master of its group. Threads: confined to the main thread. */
 public final class ElectMaster {
     private ElectMaster() {}
 
     public static Command command() {
-        return new Command(
-                Subject.NAME_SERVERS,
-                "electMaster",
-                "make a broker the master; messages that it lacks are lost",
-                new Options()
-                        .addOption(
-                                OptionTexts.required(
-                                        "a", "controllerAddress", "any controller, host:port"))
-                        .addOption(
-                                OptionTexts.required(
-                                        "b", "brokerId", "its id; getSyncStateSet shows it"))
-                        .addOption(OptionTexts.required("bn", "brokerName", "its broker name"))
-                        .addOption(OptionTexts.required("c", "clusterName", "its cluster")),
-                List.of("-a localhost:9878 -b 2 -bn broker-a -c DefaultCluster"),
-                ElectMaster::run);
+        return Command.named("electMaster", Subject.NAME_SERVERS)
+                .purpose("make a broker the master; messages that it lacks are lost")
+                .required("a", "controllerAddress", "any controller, host:port")
+                .required("b", "brokerId", "its id; getSyncStateSet shows it")
+                .required("bn", "brokerName", "its broker name")
+                .required("c", "clusterName", "its cluster")
+                .examples("-a localhost:9878 -b 2 -bn broker-a -c DefaultCluster")
+                .runs(ElectMaster::run);
     }
 
     private static void run(Invocation call) {
@@ -39,17 +29,15 @@ public final class ElectMaster {
                         .controllers()
                         .electMaster(
                                 call.arguments().require("controllerAddress"), cluster, name, id);
-        call.answer(
+        call.answerMembers(
                 json ->
-                        json.beginObject()
-                                .member("brokerName", name)
+                        json.member("brokerName", name)
                                 .member("clusterName", cluster)
                                 .memberUnlessEmpty("electionReason", master.reason().wireName())
                                 .member("masterAddress", master.masterAddress())
                                 .member("masterBrokerId", master.masterBrokerId())
                                 .member("masterEpoch", master.masterEpoch())
-                                .member("syncStateSetEpoch", master.syncStateSetEpoch())
-                                .endObject(),
+                                .member("syncStateSetEpoch", master.syncStateSetEpoch()),
                 out -> {
                     out.println("#ClusterName\t" + cluster);
                     out.println("#BrokerName\t" + name);

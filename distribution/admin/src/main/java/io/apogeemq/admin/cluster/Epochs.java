@@ -13,26 +13,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.commons.cli.OptionGroup;
-import org.apache.commons.cli.Options;
 
 /** Shows which master has written which part of a log. Threads: confined to the main thread. */
 public final class Epochs {
     private Epochs() {}
 
     public static Command command() {
-        OptionGroup brokers =
-                new OptionGroup()
-                        .addOption(OptionTexts.value("b", "brokerName", "members of this name"))
-                        .addOption(OptionTexts.value("c", "clusterName", "all of this cluster"));
-        brokers.setRequired(true);
-        return new Command(
-                Subject.CLUSTER,
-                "getBrokerEpoch",
-                "show which elected master has written which part of the log",
-                new Options().addOptionGroup(brokers).addOption(Repetition.option()),
-                List.of("-b broker-a", "-c DefaultCluster"),
-                Repetition.of(Epochs::show));
+        return Command.named("getBrokerEpoch", Subject.CLUSTER)
+                .purpose("show which elected master has written which part of the log")
+                .with(
+                        OptionTexts.oneOf(
+                                OptionTexts.value("b", "brokerName", "members of this name"),
+                                OptionTexts.value("c", "clusterName", "all of this cluster")))
+                .with(Repetition.option())
+                .examples("-b broker-a", "-c DefaultCluster")
+                .runs(Repetition.of(Epochs::show));
     }
 
     private static void show(Invocation call) {
@@ -45,8 +40,8 @@ public final class Epochs {
                 failures.add(e.getMessage());
             }
         }
-        call.answer(
-                json -> json.beginObject().objectsByName("brokers", byAddress).endObject(),
+        call.answerMembers(
+                json -> json.objectsByName("brokers", byAddress),
                 out -> byAddress.forEach((address, epochs) -> print(out, address, epochs)));
         if (!failures.isEmpty()) {
             throw new CommandFailed(String.join("; ", failures));

@@ -9,34 +9,28 @@ import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import java.io.PrintStream;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
-import org.apache.commons.cli.Options;
 
 /** Shows the slaves of masters and the masters of slaves. Threads: confined to the main thread. */
 public final class HaStatusCommand {
     private HaStatusCommand() {}
 
     public static Command command() {
-        return new Command(
-                Subject.CLUSTER,
-                "haStatus",
-                "show which slaves a master has, and how far they are",
-                new Options()
-                        .addOptionGroup(OptionTexts.brokerOrCluster())
-                        .addOption(Repetition.option()),
-                List.of("-b 192.0.2.1:10911", "-c DefaultCluster -i 2"),
-                Repetition.of(HaStatusCommand::show));
+        return Command.named("haStatus", Subject.CLUSTER)
+                .purpose("show which slaves a master has, and how far they are")
+                .with(OptionTexts.brokerOrCluster())
+                .with(Repetition.option())
+                .examples("-b 192.0.2.1:10911", "-c DefaultCluster -i 2")
+                .runs(Repetition.of(HaStatusCommand::show));
     }
 
     private static void show(Invocation call) {
         Targets targets = Targets.withSlaves(call);
-        Map<String, HaStatus> byAddress = new TreeMap<>();
-        targets.each(address -> byAddress.put(address, call.admin().cluster().haStatus(address)));
-        call.answer(
-                json -> json.beginObject().objectsByName("brokers", byAddress).endObject(),
+        Map<String, HaStatus> byAddress =
+                targets.ask(address -> call.admin().cluster().haStatus(address));
+        call.answerMembers(
+                json -> json.objectsByName("brokers", byAddress),
                 out -> byAddress.forEach((address, status) -> print(out, address, status)));
         targets.requireAll();
     }

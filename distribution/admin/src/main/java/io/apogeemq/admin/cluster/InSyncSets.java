@@ -3,7 +3,6 @@ package io.apogeemq.admin.cluster;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Cluster;
@@ -12,7 +11,6 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.apache.commons.cli.Options;
 
 /**
  * Shows what the controller knows about broker groups: who leads, and who can. Threads: confined to
@@ -22,19 +20,14 @@ public final class InSyncSets {
     private InSyncSets() {}
 
     public static Command command() {
-        return new Command(
-                Subject.NAME_SERVERS,
-                "getSyncStateSet",
-                "show the elected master of each broker name, and who can replace it",
-                new Options()
-                        .addOption(
-                                OptionTexts.required(
-                                        "a", "controllerAddress", "any controller, host:port"))
-                        .addOption(OptionTexts.value("b", "brokerName", "only this broker name"))
-                        .addOption(OptionTexts.value("c", "clusterName", "only this cluster"))
-                        .addOption(Repetition.option()),
-                List.of("-a localhost:9878", "-a localhost:9878 -b broker-a"),
-                Repetition.of(InSyncSets::show));
+        return Command.named("getSyncStateSet", Subject.NAME_SERVERS)
+                .purpose("show the elected master of each broker name, and who can replace it")
+                .required("a", "controllerAddress", "any controller, host:port")
+                .value("b", "brokerName", "only this broker name")
+                .value("c", "clusterName", "only this cluster")
+                .with(Repetition.option())
+                .examples("-a localhost:9878", "-a localhost:9878 -b broker-a")
+                .runs(Repetition.of(InSyncSets::show));
     }
 
     private static void show(Invocation call) {

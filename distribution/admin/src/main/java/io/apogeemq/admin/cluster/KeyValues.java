@@ -5,7 +5,6 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
-import java.util.List;
 import org.apache.commons.cli.Options;
 
 /** Changes the key-value store of all NameServers. Threads: confined to the main thread. */
@@ -13,23 +12,20 @@ public final class KeyValues {
     private KeyValues() {}
 
     public static Command update() {
-        return new Command(
-                Subject.NAME_SERVERS,
-                "updateKvConfig",
-                "set an entry of the NameServers' key-value store",
-                options().addOption(OptionTexts.required("v", "value", "its value")),
-                List.of("-s ORDER_TOPIC_CONFIG -k orders -v broker-a:8"),
-                KeyValues::runUpdate);
+        return Command.named("updateKvConfig", Subject.NAME_SERVERS)
+                .purpose("set an entry of the NameServers' key-value store")
+                .with(options())
+                .required("v", "value", "its value")
+                .examples("-s ORDER_TOPIC_CONFIG -k orders -v broker-a:8")
+                .runs(KeyValues::runUpdate);
     }
 
     public static Command delete() {
-        return new Command(
-                Subject.NAME_SERVERS,
-                "deleteKvConfig",
-                "delete an entry of the NameServers' key-value store",
-                options(),
-                List.of("-s ORDER_TOPIC_CONFIG -k orders"),
-                KeyValues::runDelete);
+        return Command.named("deleteKvConfig", Subject.NAME_SERVERS)
+                .purpose("delete an entry of the NameServers' key-value store")
+                .with(options())
+                .examples("-s ORDER_TOPIC_CONFIG -k orders")
+                .runs(KeyValues::runDelete);
     }
 
     private static Options options() {

@@ -5,12 +5,8 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
-import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import org.apache.commons.cli.Options;
 
 /**
@@ -25,63 +21,56 @@ public final class ServerSettings {
     private ServerSettings() {}
 
     public static Command ofNameServers() {
-        return new Command(
-                Subject.NAME_SERVERS,
-                "getNamesrvConfig",
-                "show the effective settings of the NameServers",
-                new Options(),
-                List.of(""),
-                call ->
-                        show(
-                                call,
-                                Targets.ofNameServers(call),
-                                "nameServers",
-                                call.admin().nameServers()::config));
+        return Command.named("getNamesrvConfig", Subject.NAME_SERVERS)
+                .purpose("show the effective settings of the NameServers")
+                .examples("")
+                .runs(
+                        call ->
+                                BrokerStatus.showSettings(
+                                        call,
+                                        Targets.ofNameServers(call),
+                                        call.admin().nameServers()::config));
     }
 
     public static Command ofControllers() {
-        return new Command(
-                Subject.NAME_SERVERS,
-                "getControllerConfig",
-                "show the effective settings of controllers",
-                controllers(),
-                List.of(CONTROLLERS),
-                call ->
-                        show(
-                                call,
-                                Targets.ofControllers(call),
-                                "controllers",
-                                call.admin().controllers()::config));
+        return Command.named("getControllerConfig", Subject.NAME_SERVERS)
+                .purpose("show the effective settings of controllers")
+                .with(controllers())
+                .examples(CONTROLLERS)
+                .runs(
+                        call ->
+                                BrokerStatus.showSettings(
+                                        call,
+                                        Targets.ofControllers(call),
+                                        call.admin().controllers()::config));
     }
 
     public static Command updateNameServers() {
-        return new Command(
-                Subject.NAME_SERVERS,
-                "updateNamesrvConfig",
-                "change a setting of the running NameServers",
-                withChange(new Options()),
-                List.of("-k orderMessageEnable -v true"),
-                call ->
-                        update(
-                                call,
-                                Targets.ofNameServers(call),
-                                "name server",
-                                call.admin().nameServers()::updateConfig));
+        return Command.named("updateNamesrvConfig", Subject.NAME_SERVERS)
+                .purpose("change a setting of the running NameServers")
+                .with(withChange(new Options()))
+                .examples("-k orderMessageEnable -v true")
+                .runs(
+                        call ->
+                                update(
+                                        call,
+                                        Targets.ofNameServers(call),
+                                        "name server",
+                                        call.admin().nameServers()::updateConfig));
     }
 
     public static Command updateControllers() {
-        return new Command(
-                Subject.NAME_SERVERS,
-                "updateControllerConfig",
-                "change a setting of running controllers",
-                withChange(controllers()),
-                List.of(CONTROLLERS + " -k enableElectUncleanMaster -v false"),
-                call ->
-                        update(
-                                call,
-                                Targets.ofControllers(call),
-                                "controller",
-                                call.admin().controllers()::updateConfig));
+        return Command.named("updateControllerConfig", Subject.NAME_SERVERS)
+                .purpose("change a setting of running controllers")
+                .with(withChange(controllers()))
+                .examples(CONTROLLERS + " -k enableElectUncleanMaster -v false")
+                .runs(
+                        call ->
+                                update(
+                                        call,
+                                        Targets.ofControllers(call),
+                                        "controller",
+                                        call.admin().controllers()::updateConfig));
     }
 
     private static Options controllers() {
@@ -94,26 +83,6 @@ public final class ServerSettings {
     private static Options withChange(Options options) {
         return options.addOption(OptionTexts.required("k", "key", "name of the setting"))
                 .addOption(OptionTexts.required("v", "value", "new value"));
-    }
-
-    private static void show(
-            Invocation call,
-            Targets servers,
-            String member,
-            Function<String, SortedMap<String, String>> settings) {
-        Map<String, SortedMap<String, String>> byAddress = new TreeMap<>();
-        servers.each(address -> byAddress.put(address, settings.apply(address)));
-        call.answer(
-                json -> {
-                    json.beginObject().name(member).beginObject();
-                    byAddress.forEach(json::texts);
-                    json.endObject().endObject();
-                },
-                out ->
-                        byAddress.forEach(
-                                (address, values) ->
-                                        BrokerStatus.printSettings(out, address, values)));
-        servers.requireAll();
     }
 
     private static void update(

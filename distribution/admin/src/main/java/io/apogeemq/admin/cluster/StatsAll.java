@@ -2,7 +2,6 @@ package io.apogeemq.admin.cluster;
 
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.client.admin.AdminClient;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedSet;
-import org.apache.commons.cli.Options;
 
 /**
  * Shows the traffic of all topics and their consumer groups. Columns: administration spec, "Exact
@@ -28,19 +26,12 @@ public final class StatsAll {
     private StatsAll() {}
 
     public static Command command() {
-        return new Command(
-                Subject.CLUSTER,
-                "statsAll",
-                "show traffic and backlog of all topics and groups",
-                new Options()
-                        .addOption(
-                                OptionTexts.flag(
-                                        "a",
-                                        "activeTopic",
-                                        "only topics with traffic in the last 24 hours"))
-                        .addOption(OptionTexts.value("t", "topic", "only this topic")),
-                List.of("", "-a", "-t orders"),
-                StatsAll::run);
+        return Command.named("statsAll", Subject.CLUSTER)
+                .purpose("show traffic and backlog of all topics and groups")
+                .flag("a", "activeTopic", "only topics with traffic in the last 24 hours")
+                .value("t", "topic", "only this topic")
+                .examples("", "-a", "-t orders")
+                .runs(StatsAll::run);
     }
 
     private static void run(Invocation call) {
@@ -59,8 +50,8 @@ public final class StatsAll {
         if (call.arguments().has("activeTopic")) {
             rows.removeIf(row -> row.inDay == 0 && row.outDay == 0);
         }
-        call.answer(
-                json -> json.beginObject().objects("topics", rows).endObject(),
+        call.answerMembers(
+                json -> json.objects("topics", rows),
                 out -> {
                     TextTable table =
                             new TextTable()

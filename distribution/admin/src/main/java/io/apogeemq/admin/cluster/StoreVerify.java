@@ -15,9 +15,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import org.apache.commons.cli.Options;
 
 /**
  * Makes running brokers verify their stores, waits, and prints the findings. Threads: confined to
@@ -27,32 +26,24 @@ public final class StoreVerify {
     private StoreVerify() {}
 
     public static Command command() {
-        return new Command(
-                Subject.CLUSTER,
-                "storeVerify",
-                "verify the stores of running brokers: all records and derived files",
-                new Options()
-                        .addOptionGroup(OptionTexts.brokerOrCluster())
-                        .addOption(ReadRate.option())
-                        .addOption(
-                                OptionTexts.flag(
-                                        "s", "status", "only show the latest verification"))
-                        .addOption(OptionTexts.flag("x", "stop", "stop the running verification")),
-                List.of(
+        return Command.named("storeVerify", Subject.CLUSTER)
+                .purpose("verify the stores of running brokers: all records and derived files")
+                .with(OptionTexts.brokerOrCluster())
+                .with(ReadRate.option())
+                .flag("s", "status", "only show the latest verification")
+                .flag("x", "stop", "stop the running verification")
+                .examples(
                         "-b 192.0.2.1:10911",
                         "-c DefaultCluster --rate 8m",
-                        "-c DefaultCluster --status"),
-                StoreVerify::run);
+                        "-c DefaultCluster --status")
+                .runs(StoreVerify::run);
     }
 
     private static void run(Invocation call) {
         Targets targets = Targets.of(call);
-        TreeMap<String, VerifyStoreStatus> results = new TreeMap<>();
-        targets.each(address -> results.put(address, result(call, address)));
-        call.answer(
-                json -> {
-                    json.beginObject().objectsByName("brokers", results).endObject();
-                },
+        Map<String, VerifyStoreStatus> results = targets.ask(address -> result(call, address));
+        call.answerMembers(
+                json -> json.objectsByName("brokers", results),
                 out -> results.forEach((address, status) -> print(out, address, status)));
         targets.requireAll();
         if (!call.arguments().has("stop")) {
@@ -124,7 +115,7 @@ public final class StoreVerify {
                         : "the store is damaged: " + status.damages() + " findings");
     }
 
-    private static void requireSound(TreeMap<String, VerifyStoreStatus> results) {
+    private static void requireSound(Map<String, VerifyStoreStatus> results) {
         List<String> damaged = new ArrayList<>();
         List<String> early = new ArrayList<>();
         results.forEach(

@@ -3,15 +3,12 @@ package io.apogeemq.admin.cluster;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.client.admin.NameServerAdmin;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.commons.cli.Options;
 
 /**
  * Takes a broker name out of the routes of producers, and puts it back. Only the NameServers change:
@@ -42,14 +39,11 @@ public final class WritePermission {
     }
 
     private static Command command(String verb, String purpose, Change change) {
-        return new Command(
-                Subject.NAME_SERVERS,
-                verb + "WritePerm",
-                purpose,
-                new Options()
-                        .addOption(OptionTexts.required("b", "brokerName", "name of the broker")),
-                List.of("-b broker-a"),
-                call -> run(call, verb, change));
+        return Command.named(verb + "WritePerm", Subject.NAME_SERVERS)
+                .purpose(purpose)
+                .required("b", "brokerName", "name of the broker")
+                .examples("-b broker-a")
+                .runs(call -> run(call, verb, change));
     }
 
     private static void run(Invocation call, String verb, Change change) {

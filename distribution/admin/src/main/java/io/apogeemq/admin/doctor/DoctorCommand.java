@@ -4,21 +4,17 @@ import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.finding.DiagnosisOutput;
-import java.util.List;
-import org.apache.commons.cli.Options;
 
 /** The command {@code doctor}. Threads: confined to the main thread. */
 public final class DoctorCommand {
     private DoctorCommand() {}
 
     public static Command command() {
-        return new Command(
-                Subject.CLUSTER,
-                "doctor",
-                "check the cluster, and say what is wrong and what to do",
-                new Options().addOption(DiagnosisOutput.languageOption()),
-                List.of("--output json"),
-                DoctorCommand::run);
+        return Command.named("doctor", Subject.CLUSTER)
+                .purpose("check the cluster, and say what is wrong and what to do")
+                .with(DiagnosisOutput.languageOption())
+                .examples("--output json")
+                .runs(DoctorCommand::run);
     }
 
     private static void run(Invocation call) {

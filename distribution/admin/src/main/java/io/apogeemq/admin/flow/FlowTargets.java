@@ -7,20 +7,15 @@ import io.apogeemq.admin.Targets;
 import io.apogeemq.common.error.MqException;
 import java.util.Optional;
 import org.apache.commons.cli.OptionGroup;
-import org.apache.commons.cli.Options;
 
 /** The brokers that a quota or a pause goes to: all that it concerns, unless options name fewer. */
 final class FlowTargets {
     private FlowTargets() {}
 
-    static Options options() {
-        return new Options()
-                .addOptionGroup(
-                        new OptionGroup()
-                                .addOption(OptionTexts.value("b", "brokerAddr", "only this broker"))
-                                .addOption(
-                                        OptionTexts.value(
-                                                "c", "clusterName", "only this cluster")));
+    static OptionGroup options() {
+        return OptionTexts.atMostOneOf(
+                OptionTexts.value("b", "brokerAddr", "only this broker"),
+                OptionTexts.value("c", "clusterName", "only this cluster"));
     }
 
     static Targets ofTopic(Invocation call, String topic) {

@@ -9,7 +9,6 @@ import io.apogeemq.admin.Targets;
 import io.apogeemq.client.admin.FlowControl;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.GroupName;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -28,32 +27,25 @@ public final class PauseGroup {
     private PauseGroup() {}
 
     public static Command pause() {
-        return new Command(
-                Subject.SCALING,
-                "pauseGroup",
-                "stop delivering a topic to a group, and the group's retries",
-                options()
-                        .addOption(
-                                OptionTexts.flag(
-                                        "k",
-                                        "keepRetries",
-                                        "go on delivering the group's retries")),
-                List.of("-g billing -t Orders"),
-                PauseGroup::runPause);
+        return Command.named("pauseGroup", Subject.SCALING)
+                .purpose("stop delivering a topic to a group, and the group's retries")
+                .with(options())
+                .flag("k", "keepRetries", "go on delivering the group's retries")
+                .examples("-g billing -t Orders")
+                .runs(PauseGroup::runPause);
     }
 
     public static Command resume() {
-        return new Command(
-                Subject.SCALING,
-                "resumeGroup",
-                "deliver a topic to a paused group again",
-                options(),
-                List.of("-g billing -t Orders"),
-                PauseGroup::runResume);
+        return Command.named("resumeGroup", Subject.SCALING)
+                .purpose("deliver a topic to a paused group again")
+                .with(options())
+                .examples("-g billing -t Orders")
+                .runs(PauseGroup::runResume);
     }
 
     private static Options options() {
-        return FlowTargets.options()
+        return new Options()
+                .addOptionGroup(FlowTargets.options())
                 .addOption(OptionTexts.required("g", "groupName", "name of the group"))
                 .addOption(OptionTexts.required("t", "topic", "name of the topic"));
     }
@@ -118,17 +110,16 @@ public final class PauseGroup {
 
     private static void report(
             Invocation call, Targets targets, String group, Map<String, SortedSet<String>> paused) {
-        call.answer(
+        targets.finish(
+                call,
                 json -> {
-                    targets.writeDone(json.beginObject()).member("groupName", group);
-                    json.name("pausedTopics").beginObject();
+                    json.member("groupName", group).name("pausedTopics").beginObject();
                     paused.forEach(json::strings);
-                    json.endObject().endObject();
+                    json.endObject();
                 },
                 out ->
                         paused.forEach(
                                 (address, topics) -> out.println(line(group, address, topics))));
-        targets.requireAll();
     }
 
     private static String line(String group, String address, Set<String> topics) {

@@ -14,13 +14,11 @@ public final class QuotaList {
     private QuotaList() {}
 
     public static Command command() {
-        return new Command(
-                Subject.SCALING,
-                "quotaList",
-                "show the quotas of topics and groups on each broker",
-                FlowTargets.options(),
-                List.of("-c DefaultCluster"),
-                QuotaList::run);
+        return Command.named("quotaList", Subject.SCALING)
+                .purpose("show the quotas of topics and groups on each broker")
+                .with(FlowTargets.options())
+                .examples("-c DefaultCluster")
+                .runs(QuotaList::run);
     }
 
     private static void run(Invocation call) {
@@ -28,10 +26,8 @@ public final class QuotaList {
         List<QuotaRow> rows = new ArrayList<>();
         targets.each(address -> collect(call.admin().flowControl(), address, rows));
         rows.sort(Comparator.comparing(QuotaRow::kind).reversed().thenComparing(QuotaRow::name));
-        call.answer(
-                json -> targets.writeDone(json.beginObject()).objects("quotas", rows).endObject(),
-                out -> QuotaRow.print(out, rows));
-        targets.requireAll();
+        targets.finish(
+                call, json -> json.objects("quotas", rows), out -> QuotaRow.print(out, rows));
     }
 
     private static void collect(FlowControl flow, String address, List<QuotaRow> rows) {

@@ -15,38 +15,27 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
-import org.apache.commons.cli.OptionGroup;
-import org.apache.commons.cli.Options;
 
 /** Sets or removes the quota of a topic or a group. Threads: confined to the main thread. */
 public final class UpdateQuota {
     private UpdateQuota() {}
 
     public static Command command() {
-        return new Command(
-                Subject.SCALING,
-                "updateQuota",
-                "limit the sends to a topic or the reads of a group, on each broker",
-                options(),
-                List.of(
+        return Command.named("updateQuota", Subject.SCALING)
+                .purpose("limit the sends to a topic or the reads of a group, on each broker")
+                .with(FlowTargets.options())
+                .with(
+                        OptionTexts.oneOf(
+                                OptionTexts.value("t", "topic", "limit the sends to this topic"),
+                                OptionTexts.value(
+                                        "g", "groupName", "limit the reads of this group")))
+                .value("messages", "messages a second, or none")
+                .value("bytes", "bytes a second, such as 10MiB, or none")
+                .examples(
                         "-t Orders --messages 5000 --bytes 10MiB",
                         "-g billing --messages 200",
-                        "-g billing --messages none"),
-                UpdateQuota::run);
-    }
-
-    private static Options options() {
-        OptionGroup owner =
-                new OptionGroup()
-                        .addOption(OptionTexts.value("t", "topic", "limit the sends to this topic"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "g", "groupName", "limit the reads of this group"));
-        owner.setRequired(true);
-        return FlowTargets.options()
-                .addOptionGroup(owner)
-                .addOption(OptionTexts.value("messages", "messages a second, or none"))
-                .addOption(OptionTexts.value("bytes", "bytes a second, such as 10MiB, or none"));
+                        "-g billing --messages none")
+                .runs(UpdateQuota::run);
     }
 
     private static void run(Invocation call) {
@@ -71,14 +60,14 @@ public final class UpdateQuota {
                                                 name,
                                                 address,
                                                 flow.updateGroupQuota(address, name, change))));
-        call.answer(
-                json -> targets.writeDone(json.beginObject()).objects("quotas", rows).endObject(),
+        targets.finish(
+                call,
+                json -> json.objects("quotas", rows),
                 out -> {
                     if (!rows.isEmpty()) {
                         QuotaRow.print(out, rows);
                     }
                 });
-        targets.requireAll();
     }
 
     /** A limit that is not given stays as it is. */

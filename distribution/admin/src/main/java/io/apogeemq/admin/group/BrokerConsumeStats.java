@@ -2,7 +2,6 @@ package io.apogeemq.admin.group;
 
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.admin.output.TimeText;
@@ -15,7 +14,6 @@ import io.apogeemq.remoting.protocol.admin.QueueProgress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.commons.cli.Options;
 
 /** Shows the lag of all groups on one broker. Threads: confined to the main thread. */
 public final class BrokerConsumeStats {
@@ -24,22 +22,14 @@ public final class BrokerConsumeStats {
     private BrokerConsumeStats() {}
 
     public static Command command() {
-        return new Command(
-                Subject.GROUPS,
-                "brokerConsumeStats",
-                "show the lag of all groups on one broker",
-                new Options()
-                        .addOption(
-                                OptionTexts.required(
-                                        "b", "brokerAddr", "address of the broker, host:port"))
-                        .addOption(
-                                OptionTexts.value("t", "timeoutMillis", "timeout (default 50000)"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "l", "level", "only queues with at least this lag"))
-                        .addOption(OptionTexts.value("o", "order", "true: only ordered topics")),
-                List.of("-b 192.0.2.1:10911", "-b 192.0.2.1:10911 -l 1000"),
-                BrokerConsumeStats::run);
+        return Command.named("brokerConsumeStats", Subject.GROUPS)
+                .purpose("show the lag of all groups on one broker")
+                .required("b", "brokerAddr", "address of the broker, host:port")
+                .value("t", "timeoutMillis", "timeout (default 50000)")
+                .value("l", "level", "only queues with at least this lag")
+                .value("o", "order", "true: only ordered topics")
+                .examples("-b 192.0.2.1:10911", "-b 192.0.2.1:10911 -l 1000")
+                .runs(BrokerConsumeStats::run);
     }
 
     private static void run(Invocation call) {
@@ -58,12 +48,8 @@ public final class BrokerConsumeStats {
         stats.consumeStatsList()
                 .forEach((group, topics) -> topics.forEach(topic -> add(rows, group, topic)));
         rows.removeIf(row -> row.progress.behind() < level);
-        call.answer(
-                json ->
-                        json.beginObject()
-                                .member("diffTotal", stats.totalDiff())
-                                .objects("queues", rows)
-                                .endObject(),
+        call.answerMembers(
+                json -> json.member("diffTotal", stats.totalDiff()).objects("queues", rows),
                 out -> {
                     TextTable table =
                             new TextTable()

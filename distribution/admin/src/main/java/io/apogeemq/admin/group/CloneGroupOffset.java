@@ -4,7 +4,6 @@ import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.UsageProblem;
@@ -14,34 +13,23 @@ import io.apogeemq.remoting.protocol.lag.OffsetMove;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.apache.commons.cli.Options;
 
 /** Gives a group the offsets of another in a topic. Threads: confined to the main thread. */
 public final class CloneGroupOffset {
     private CloneGroupOffset() {}
 
     public static Command command() {
-        return new Command(
-                Subject.GROUPS,
-                "cloneGroupOffset",
-                "copy the offsets of one consumer group to another",
-                new Options()
-                        .addOption(
-                                OptionTexts.required(
-                                        "s", "srcGroup", "the group whose offsets are copied"))
-                        .addOption(
-                                OptionTexts.required("d", "destGroup", "the group that gets them"))
-                        .addOption(OptionTexts.required("t", "topic", "name of the topic"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "o",
-                                        "offline",
-                                        "without effect: either group may be online or not"))
-                        .addOption(MoveReport.dryRunOption()),
-                List.of(
+        return Command.named("cloneGroupOffset", Subject.GROUPS)
+                .purpose("copy the offsets of one consumer group to another")
+                .required("s", "srcGroup", "the group whose offsets are copied")
+                .required("d", "destGroup", "the group that gets them")
+                .required("t", "topic", "name of the topic")
+                .value("o", "offline", "without effect: either group may be online or not")
+                .with(MoveReport.dryRunOption())
+                .examples(
                         "-s billing -d billing-v2 -t orders --dryRun",
-                        "-s billing -d billing-v2 -t orders"),
-                CloneGroupOffset::run);
+                        "-s billing -d billing-v2 -t orders")
+                .runs(CloneGroupOffset::run);
     }
 
     private static void run(Invocation call) {

@@ -3,19 +3,16 @@ package io.apogeemq.admin.group;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.output.TextTable;
-import io.apogeemq.admin.output.VersionText;
 import io.apogeemq.client.admin.Groups;
+import io.apogeemq.remoting.command.ReleaseName;
 import io.apogeemq.remoting.protocol.group.ClientConnection;
 import io.apogeemq.remoting.protocol.group.ConsumerConnection;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import java.io.PrintStream;
-import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.apache.commons.cli.Options;
 
 /**
  * Shows the members of a consumer group and their subscriptions. Threads: confined to the main
@@ -25,19 +22,12 @@ public final class ConsumerConnections {
     private ConsumerConnections() {}
 
     public static Command command() {
-        return new Command(
-                Subject.GROUPS,
-                "consumerConnection",
-                "show the connected members of a consumer group and their subscriptions",
-                new Options()
-                        .addOption(OptionTexts.required("g", "consumerGroup", "name of the group"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "b",
-                                        "brokerAddr",
-                                        "only members connected to this broker")),
-                List.of("-g billing"),
-                ConsumerConnections::run);
+        return Command.named("consumerConnection", Subject.GROUPS)
+                .purpose("show the connected members of a consumer group and their subscriptions")
+                .required("g", "consumerGroup", "name of the group")
+                .value("b", "brokerAddr", "only members connected to this broker")
+                .examples("-g billing")
+                .runs(ConsumerConnections::run);
     }
 
     private static void run(Invocation call) {
@@ -69,7 +59,7 @@ public final class ConsumerConnections {
                     client.clientId(),
                     client.clientAddr(),
                     client.language(),
-                    VersionText.of(client.version()));
+                    ReleaseName.of(client.version()));
         }
         clients.print(out);
         out.println();

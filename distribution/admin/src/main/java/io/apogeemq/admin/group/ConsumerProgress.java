@@ -3,7 +3,6 @@ package io.apogeemq.admin.group;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.client.admin.Backlog;
 import io.apogeemq.client.admin.Groups;
@@ -18,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.commons.cli.Options;
 
 /**
  * Shows the lag of all groups, or of one group by queue.
@@ -29,19 +27,14 @@ public final class ConsumerProgress {
     private ConsumerProgress() {}
 
     public static Command command() {
-        return new Command(
-                Subject.GROUPS,
-                "consumerProgress",
-                "show the lag of consumer groups",
-                new Options()
-                        .addOption(OptionTexts.value("g", "groupName", "all queues of this group"))
-                        .addOption(OptionTexts.value("t", "topicName", "only this topic"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "s", "showClientIP", "true: show the client of each queue"))
-                        .addOption(OptionTexts.value("c", "cluster", "only this cluster")),
-                List.of("", "-g billing -t orders"),
-                ConsumerProgress::run);
+        return Command.named("consumerProgress", Subject.GROUPS)
+                .purpose("show the lag of consumer groups")
+                .value("g", "groupName", "all queues of this group")
+                .value("t", "topicName", "only this topic")
+                .value("s", "showClientIP", "true: show the client of each queue")
+                .value("c", "cluster", "only this cluster")
+                .examples("", "-g billing -t orders")
+                .runs(ConsumerProgress::run);
     }
 
     private static void run(Invocation call) {

@@ -3,14 +3,13 @@ package io.apogeemq.admin.group;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.output.EscapingOutput;
 import io.apogeemq.admin.output.TextTable;
-import io.apogeemq.admin.output.VersionText;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.remoting.command.ReleaseName;
 import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
 import io.apogeemq.remoting.protocol.group.ClientConnection;
 import io.apogeemq.remoting.protocol.group.ConsumerConnection;
@@ -26,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.apache.commons.cli.Options;
 
 /**
  * Asks the members of a group for their state, and checks that they subscribe alike and that no two
@@ -41,30 +39,18 @@ public final class ConsumerStates {
     private ConsumerStates() {}
 
     public static Command command() {
-        return new Command(
-                Subject.GROUPS,
-                "consumerStatus",
-                "ask the members of a group for their queues, rates and threads",
-                new Options()
-                        .addOption(OptionTexts.required("g", "consumerGroup", "name of the group"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "i",
-                                        "clientId",
-                                        "print the state of this member; no files"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "b", "brokerAddr", "ask through this broker, host:port"))
-                        .addOption(
-                                OptionTexts.flag(
-                                        "s", "jstack", "include the stacks of their threads"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "f",
-                                        "filePath",
-                                        "folder for a file per member (default: named by the time, in the working directory)")),
-                List.of("-g billing", "-g billing -i 192.0.2.7@4711#1 -s"),
-                ConsumerStates::run);
+        return Command.named("consumerStatus", Subject.GROUPS)
+                .purpose("ask the members of a group for their queues, rates and threads")
+                .required("g", "consumerGroup", "name of the group")
+                .value("i", "clientId", "print the state of this member; no files")
+                .value("b", "brokerAddr", "ask through this broker, host:port")
+                .flag("s", "jstack", "include the stacks of their threads")
+                .value(
+                        "f",
+                        "filePath",
+                        "folder for a file per member (default: named by the time, in the working directory)")
+                .examples("-g billing", "-g billing -i 192.0.2.7@4711#1 -s")
+                .runs(ConsumerStates::run);
     }
 
     private static void run(Invocation call) {
@@ -144,14 +130,12 @@ public final class ConsumerStates {
         boolean isAlike = members.stream().map(MemberState::subscriptions).distinct().count() == 1;
         List<MessageQueue> held = members.stream().flatMap(it -> it.heldQueues().stream()).toList();
         boolean isShared = !isBroadcasting && Set.copyOf(held).size() < held.size();
-        call.answer(
+        call.answerMembers(
                 json ->
-                        json.beginObject()
-                                .texts("failed", failures)
+                        json.texts("failed", failures)
                                 .objects("members", members)
                                 .member("queuesHeldTwice", isShared)
-                                .member("sameSubscription", isAlike)
-                                .endObject(),
+                                .member("sameSubscription", isAlike),
                 out -> {
                     if (call.arguments().has("clientId")) {
                         members.get(0).print(out);
@@ -198,7 +182,7 @@ public final class ConsumerStates {
                                 + e
                                 + "; choose a folder with -f, or use --output json");
             }
-            table.row(i + 1, client.clientId(), VersionText.of(client.version()), file);
+            table.row(i + 1, client.clientId(), ReleaseName.of(client.version()), file);
         }
         return table;
     }

@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.commons.cli.Option;
-import org.apache.commons.cli.Options;
 
 /**
  * Deletes a consumer group with its retry and dead-letter topics. Deleting a missing group
@@ -28,22 +27,19 @@ public final class DeleteSubGroup {
     private DeleteSubGroup() {}
 
     public static Command command() {
-        return new Command(
-                Subject.GROUPS,
-                "deleteSubGroup",
-                "delete a consumer group",
-                new Options()
-                        .addOptionGroup(OptionTexts.brokerOrCluster())
-                        .addOption(OptionTexts.required("g", "groupName", "name of the group"))
-                        .addOption(
-                                Option.builder("r")
-                                        .longOpt("removeOffset")
-                                        .hasArg()
-                                        .optionalArg(true)
-                                        .desc("true: also delete its offsets (default: false)")
-                                        .get()),
-                List.of("-c DefaultCluster -g billing -r true"),
-                DeleteSubGroup::run);
+        return Command.named("deleteSubGroup", Subject.GROUPS)
+                .purpose("delete a consumer group")
+                .with(OptionTexts.brokerOrCluster())
+                .required("g", "groupName", "name of the group")
+                .with(
+                        Option.builder("r")
+                                .longOpt("removeOffset")
+                                .hasArg()
+                                .optionalArg(true)
+                                .desc("true: also delete its offsets (default: false)")
+                                .get())
+                .examples("-c DefaultCluster -g billing -r true")
+                .runs(DeleteSubGroup::run);
     }
 
     private static void run(Invocation call) {
@@ -86,15 +82,7 @@ public final class DeleteSubGroup {
                     .filter(topic -> !kept.contains(topic))
                     .forEach(topic -> topics.deleteRoute(clusterName, topic));
         }
-        if (call.isJson()) {
-            call.answer(
-                    json -> {
-                        json.beginObject();
-                        targets.writeDone(json).member("groupName", group).endObject();
-                    },
-                    out -> {});
-        }
-        targets.requireAll();
+        targets.finish(call, json -> json.member("groupName", group));
     }
 
     /** The retry topic of "a_b" may hold what the group "a" has yet to pop of the topic "b". */

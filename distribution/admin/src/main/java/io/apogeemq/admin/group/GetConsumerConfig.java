@@ -3,18 +3,15 @@ package io.apogeemq.admin.group;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import java.io.PrintStream;
-import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.apache.commons.cli.Options;
 
 /**
  * Shows the settings of a consumer group on all its brokers. Threads: confined to the main thread.
@@ -25,14 +22,11 @@ public final class GetConsumerConfig {
     private GetConsumerConfig() {}
 
     public static Command command() {
-        return new Command(
-                Subject.GROUPS,
-                "getConsumerConfig",
-                "show the settings of a consumer group on all brokers",
-                new Options()
-                        .addOption(OptionTexts.required("g", "groupName", "name of the group")),
-                List.of("-g billing"),
-                GetConsumerConfig::run);
+        return Command.named("getConsumerConfig", Subject.GROUPS)
+                .purpose("show the settings of a consumer group on all brokers")
+                .required("g", "groupName", "name of the group")
+                .examples("-g billing")
+                .runs(GetConsumerConfig::run);
     }
 
     private static void run(Invocation call) {
@@ -53,8 +47,8 @@ public final class GetConsumerConfig {
         SortedMap<String, JsonBody> bodies = new TreeMap<>();
         configs.forEach(
                 (broker, config) -> bodies.put(broker, SubscriptionGroupConfigJson.body(config)));
-        call.answer(
-                json -> json.beginObject().objectsByName("brokers", bodies).endObject(),
+        call.answerMembers(
+                json -> json.objectsByName("brokers", bodies),
                 out -> configs.forEach((broker, config) -> print(out, broker, config)));
     }
 

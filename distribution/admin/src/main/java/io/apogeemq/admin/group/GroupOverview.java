@@ -1,8 +1,8 @@
 package io.apogeemq.admin.group;
 
 import io.apogeemq.admin.output.TextTable;
-import io.apogeemq.admin.output.VersionText;
 import io.apogeemq.common.group.ConsumeType;
+import io.apogeemq.remoting.command.ReleaseName;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.group.ClientConnection;
@@ -50,7 +50,7 @@ record GroupOverview(List<Row> rows) implements JsonBody {
             return new Row(
                     group,
                     members.connectionSet().size(),
-                    VersionText.of(version),
+                    ReleaseName.of(version),
                     // Apache's push consumer does not tell that it pops.
                     report.topics().stream().anyMatch(TopicLag::isPopping)
                             ? "POP"

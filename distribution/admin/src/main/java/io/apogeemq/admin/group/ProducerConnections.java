@@ -3,30 +3,25 @@ package io.apogeemq.admin.group;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
-import io.apogeemq.admin.output.VersionText;
+import io.apogeemq.remoting.command.ReleaseName;
 import io.apogeemq.remoting.protocol.group.ClientConnection;
 import io.apogeemq.remoting.protocol.group.ProducerConnection;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
-import org.apache.commons.cli.Options;
 
 /** Shows the connected members of a producer group. Threads: confined to the main thread. */
 public final class ProducerConnections {
     private ProducerConnections() {}
 
     public static Command command() {
-        return new Command(
-                Subject.GROUPS,
-                "producerConnection",
-                "show the connected members of a producer group",
-                new Options()
-                        .addOption(OptionTexts.required("g", "producerGroup", "name of the group"))
-                        .addOption(OptionTexts.required("t", "topic", "a topic it sends to")),
-                List.of("-g shop -t orders"),
-                ProducerConnections::run);
+        return Command.named("producerConnection", Subject.GROUPS)
+                .purpose("show the connected members of a producer group")
+                .required("g", "producerGroup", "name of the group")
+                .required("t", "topic", "a topic it sends to")
+                .examples("-g shop -t orders")
+                .runs(ProducerConnections::run);
     }
 
     private static void run(Invocation call) {
@@ -55,7 +50,7 @@ public final class ProducerConnections {
                             member.clientId(),
                             member.clientAddr(),
                             member.language(),
-                            VersionText.of(member.version())));
+                            ReleaseName.of(member.version())));
         }
     }
 }

@@ -2,27 +2,22 @@ package io.apogeemq.admin.group;
 
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.remoting.protocol.group.ConnectedProducer;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
-import org.apache.commons.cli.Options;
 
 /** Lists all producers that are connected to a broker. Threads: confined to the main thread. */
 public final class ProducersOfBroker {
     private ProducersOfBroker() {}
 
     public static Command command() {
-        return new Command(
-                Subject.GROUPS,
-                "producer",
-                "list all producers that are connected to a broker",
-                new Options()
-                        .addOption(OptionTexts.required("b", "broker", "the broker, host:port")),
-                List.of("-b 192.0.2.1:10911"),
-                ProducersOfBroker::run);
+        return Command.named("producer", Subject.GROUPS)
+                .purpose("list all producers that are connected to a broker")
+                .required("b", "broker", "the broker, host:port")
+                .examples("-b 192.0.2.1:10911")
+                .runs(ProducersOfBroker::run);
     }
 
     private static void run(Invocation call) {

@@ -3,15 +3,12 @@ package io.apogeemq.admin.group;
 import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.client.admin.Backlog;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
-import java.util.List;
-import org.apache.commons.cli.Options;
 
 /**
  * Resets a group's offsets to a point in time, in one or all queues of a topic. Its members need
@@ -27,41 +24,25 @@ public final class ResetOffset {
     private ResetOffset() {}
 
     public static Command command() {
-        return new Command(
-                Subject.GROUPS,
-                "resetOffsetByTime",
-                "reset the offsets of a consumer group to a point in time",
-                new Options()
-                        .addOption(OptionTexts.required("g", "group", "name of the group"))
-                        .addOption(OptionTexts.required("t", "topic", "name of the topic"))
-                        .addOption(
-                                OptionTexts.required(
-                                        "s",
-                                        "timestamp",
-                                        "now (the end of the queue), ms or"
-                                                + " yyyy-MM-dd#HH:mm:ss:SSS"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "f",
-                                        "force",
-                                        "false: a time only resets backwards (default true)"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "c", "cluster", "only on brokers of this cluster"))
-                        .addOption(
-                                OptionTexts.value("b", "broker", "only on this broker, host:port"))
-                        .addOption(OptionTexts.value("q", "queue", "only this queue; needs -b"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "o",
-                                        "offset",
-                                        "reset to this offset instead of -s; needs -q"))
-                        .addOption(MoveReport.dryRunOption()),
-                List.of(
+        return Command.named("resetOffsetByTime", Subject.GROUPS)
+                .purpose("reset the offsets of a consumer group to a point in time")
+                .required("g", "group", "name of the group")
+                .required("t", "topic", "name of the topic")
+                .required(
+                        "s",
+                        "timestamp",
+                        "now (the end of the queue), ms or" + " yyyy-MM-dd#HH:mm:ss:SSS")
+                .value("f", "force", "false: a time only resets backwards (default true)")
+                .value("c", "cluster", "only on brokers of this cluster")
+                .value("b", "broker", "only on this broker, host:port")
+                .value("q", "queue", "only this queue; needs -b")
+                .value("o", "offset", "reset to this offset instead of -s; needs -q")
+                .with(MoveReport.dryRunOption())
+                .examples(
                         "-g billing -t orders -s now",
                         "-g billing -t orders -s 2026-01-31#08:00:00:000",
-                        "-g billing -t orders -s 2026-01-31#08:00:00:000 --dryRun"),
-                ResetOffset::run);
+                        "-g billing -t orders -s 2026-01-31#08:00:00:000 --dryRun")
+                .runs(ResetOffset::run);
     }
 
     private static void run(Invocation call) {

@@ -8,8 +8,6 @@ import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.remoting.protocol.pop.RequestMode;
-import java.util.List;
-import org.apache.commons.cli.Options;
 
 /**
  * Switches a group between pulling and popping a topic.
@@ -20,22 +18,18 @@ public final class SetConsumeMode {
     private SetConsumeMode() {}
 
     public static Command command() {
-        return new Command(
-                Subject.GROUPS,
-                "setConsumeMode",
-                "switch a group between pull and POP",
-                new Options()
-                        .addOptionGroup(OptionTexts.brokerOrCluster())
-                        .addOption(OptionTexts.required("t", "topicName", "name of the topic"))
-                        .addOption(OptionTexts.required("g", "groupName", "name of the group"))
-                        .addOption(OptionTexts.required("m", "mode", "PULL or POP"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "q",
-                                        "popShareQueueNum",
-                                        "a member also pops the queues of so many others (default: 0, all queues)")),
-                List.of("-c DefaultCluster -t orders -g billing -m POP"),
-                SetConsumeMode::run);
+        return Command.named("setConsumeMode", Subject.GROUPS)
+                .purpose("switch a group between pull and POP")
+                .with(OptionTexts.brokerOrCluster())
+                .required("t", "topicName", "name of the topic")
+                .required("g", "groupName", "name of the group")
+                .required("m", "mode", "PULL or POP")
+                .value(
+                        "q",
+                        "popShareQueueNum",
+                        "a member also pops the queues of so many others (default: 0, all queues)")
+                .examples("-c DefaultCluster -t orders -g billing -m POP")
+                .runs(SetConsumeMode::run);
     }
 
     private static void run(Invocation call) {

@@ -3,36 +3,27 @@ package io.apogeemq.admin.group;
 import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
-import java.util.List;
-import org.apache.commons.cli.Options;
 
 /** Moves a group to the end of all queues of a topic. Threads: confined to the main thread. */
 public final class SkipAccumulated {
     private SkipAccumulated() {}
 
     public static Command command() {
-        return new Command(
-                Subject.GROUPS,
-                "skipAccumulatedMessage",
-                "skip all messages of a topic that a group has not consumed",
-                new Options()
-                        .addOption(OptionTexts.required("g", "group", "name of the group"))
-                        .addOption(OptionTexts.required("t", "topic", "name of the topic"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "f",
-                                        "force",
-                                        "false: skip only in queues where the group has no offset (default true)"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "c", "cluster", "only on brokers of this cluster"))
-                        .addOption(MoveReport.dryRunOption()),
-                List.of("-g billing -t orders --dryRun", "-g billing -t orders"),
-                SkipAccumulated::run);
+        return Command.named("skipAccumulatedMessage", Subject.GROUPS)
+                .purpose("skip all messages of a topic that a group has not consumed")
+                .required("g", "group", "name of the group")
+                .required("t", "topic", "name of the topic")
+                .value(
+                        "f",
+                        "force",
+                        "false: skip only in queues where the group has no offset (default true)")
+                .value("c", "cluster", "only on brokers of this cluster")
+                .with(MoveReport.dryRunOption())
+                .examples("-g billing -t orders --dryRun", "-g billing -t orders")
+                .runs(SkipAccumulated::run);
     }
 
     private static void run(Invocation call) {

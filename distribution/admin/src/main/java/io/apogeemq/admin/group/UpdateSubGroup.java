@@ -14,10 +14,8 @@ import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.json.WireJsonException;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.commons.cli.Options;
 
 /** Creates a consumer group or changes its settings. Threads: confined to the main thread. */
 public final class UpdateSubGroup {
@@ -27,53 +25,32 @@ public final class UpdateSubGroup {
     private UpdateSubGroup() {}
 
     public static Command command() {
-        return new Command(
-                Subject.GROUPS,
-                "updateSubGroup",
-                "create a consumer group or change its settings",
-                options(),
-                List.of("-c DefaultCluster -g billing", "-c DefaultCluster -g billing -s false"),
-                UpdateSubGroup::run);
-    }
-
-    private static Options options() {
-        return new Options()
-                .addOptionGroup(OptionTexts.brokerOrCluster())
-                .addOption(OptionTexts.required("g", "groupName", "name of the group"))
-                .addOption(
-                        OptionTexts.value("s", "consumeEnable", "false: members get no messages"))
-                .addOption(
-                        OptionTexts.value(
-                                "m",
-                                "consumeFromMinEnable",
-                                "true: may start at the minimum offset"))
-                .addOption(
-                        OptionTexts.value(
-                                "d",
-                                "consumeBroadcastEnable",
-                                "true: allow broadcasting consumers"))
-                .addOption(
-                        OptionTexts.value(
-                                "o", "consumeMessageOrderly", "true: orderly consumption"))
-                .addOption(OptionTexts.value("q", "retryQueueNums", "queues of its retry topic"))
-                .addOption(OptionTexts.value("r", "retryMaxTimes", "maximum number of retries"))
-                .addOption(
-                        OptionTexts.value(
-                                "p",
-                                "groupRetryPolicy",
-                                "delays between retries, as JSON: {\"type\":\"EXPONENTIAL\",..}"))
-                .addOption(OptionTexts.value("i", "brokerId", "default broker id to read from"))
-                .addOption(
-                        OptionTexts.value(
-                                "w",
-                                "whichBrokerWhenConsumeSlowly",
-                                "broker id to read from when far behind"))
-                .addOption(
-                        OptionTexts.value(
-                                "a",
-                                "notifyConsumerIdsChanged",
-                                "false: don't notify members of membership changes"))
-                .addOption(OptionTexts.value("attributes", "attribute changes: +name=value,-name"));
+        return Command.named("updateSubGroup", Subject.GROUPS)
+                .purpose("create a consumer group or change its settings")
+                .with(OptionTexts.brokerOrCluster())
+                .required("g", "groupName", "name of the group")
+                .value("s", "consumeEnable", "false: members get no messages")
+                .value("m", "consumeFromMinEnable", "true: may start at the minimum offset")
+                .value("d", "consumeBroadcastEnable", "true: allow broadcasting consumers")
+                .value("o", "consumeMessageOrderly", "true: orderly consumption")
+                .value("q", "retryQueueNums", "queues of its retry topic")
+                .value("r", "retryMaxTimes", "maximum number of retries")
+                .value(
+                        "p",
+                        "groupRetryPolicy",
+                        "delays between retries, as JSON: {\"type\":\"EXPONENTIAL\",..}")
+                .value("i", "brokerId", "default broker id to read from")
+                .value(
+                        "w",
+                        "whichBrokerWhenConsumeSlowly",
+                        "broker id to read from when far behind")
+                .value(
+                        "a",
+                        "notifyConsumerIdsChanged",
+                        "false: don't notify members of membership changes")
+                .value("attributes", "attribute changes: +name=value,-name")
+                .examples("-c DefaultCluster -g billing", "-c DefaultCluster -g billing -s false")
+                .runs(UpdateSubGroup::run);
     }
 
     private static void run(Invocation call) {
@@ -84,15 +61,10 @@ public final class UpdateSubGroup {
                     call.admin().groups().update(address, config);
                     call.line("create subscription group to " + address + " success.");
                 });
-        call.answer(
-                json -> {
-                    json.beginObject();
-                    targets.writeDone(json).name("group");
-                    SubscriptionGroupConfigJson.write(json, config);
-                    json.endObject();
-                },
+        targets.finish(
+                call,
+                json -> json.member("group", SubscriptionGroupConfigJson.body(config)),
                 out -> out.println(text(config)));
-        targets.requireAll();
     }
 
     /** Omitted settings get the defaults of RocketMQ's tool, not of the broker. */

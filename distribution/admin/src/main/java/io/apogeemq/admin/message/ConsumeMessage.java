@@ -4,7 +4,6 @@ import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.client.admin.TopicReader;
@@ -13,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.apache.commons.cli.Options;
 
 /**
  * Prints messages of a topic without joining a group: the oldest of each queue within a time range
@@ -29,36 +27,18 @@ public final class ConsumeMessage {
     private ConsumeMessage() {}
 
     public static Command command() {
-        return new Command(
-                Subject.MESSAGES,
-                "consumeMessage",
-                "print messages without joining a group",
-                options(),
-                List.of("-t orders", "-t orders -b broker-a -i 0 -o 100 -c 10"),
-                ConsumeMessage::run);
-    }
-
-    private static Options options() {
-        return new Options()
-                .addOption(OptionTexts.required("t", "topic", "topic to read"))
-                .addOption(OptionTexts.value("b", "brokerName", "only the queues of this broker"))
-                .addOption(OptionTexts.value("i", "queueId", "only this queue; needs -b"))
-                .addOption(
-                        OptionTexts.value("o", "offset", "start at this offset; needs -b and -i"))
-                .addOption(
-                        OptionTexts.value(
-                                "g",
-                                "consumerGroup",
-                                "read as this group (default: TOOLS_CONSUMER)"))
-                .addOption(TimeOptions.since("s", "beginTimestamp"))
-                .addOption(
-                        OptionTexts.value(
-                                "e",
-                                "endTimestamp",
-                                "stored before: ms, now or yyyy-MM-dd#HH:mm:ss:SSS"))
-                .addOption(
-                        OptionTexts.value(
-                                "c", "MessageNumber", "maximum messages per queue (default: 128)"));
+        return Command.named("consumeMessage", Subject.MESSAGES)
+                .purpose("print messages without joining a group")
+                .required("t", "topic", "topic to read")
+                .value("b", "brokerName", "only the queues of this broker")
+                .value("i", "queueId", "only this queue; needs -b")
+                .value("o", "offset", "start at this offset; needs -b and -i")
+                .value("g", "consumerGroup", "read as this group (default: TOOLS_CONSUMER)")
+                .with(TimeOptions.since("s", "beginTimestamp"))
+                .value("e", "endTimestamp", "stored before: ms, now or yyyy-MM-dd#HH:mm:ss:SSS")
+                .value("c", "MessageNumber", "maximum messages per queue (default: 128)")
+                .examples("-t orders", "-t orders -b broker-a -i 0 -o 100 -c 10")
+                .runs(ConsumeMessage::run);
     }
 
     private static void run(Invocation call) {
@@ -81,8 +61,8 @@ public final class ConsumeMessage {
         }
         List<ReadMessage> messages = new ArrayList<>();
         queues.forEach(queue -> read(reader, queue, range, messages));
-        call.answer(
-                json -> json.beginObject().objects("messages", messages).endObject(),
+        call.answerMembers(
+                json -> json.objects("messages", messages),
                 out -> {
                     out.println("Consume ok");
                     messages.forEach(message -> out.println(message.line()));

@@ -12,8 +12,9 @@ import org.apache.commons.cli.Options;
 final class DeadLetterOptions {
     private DeadLetterOptions() {}
 
-    static Options addTo(Options options) {
-        return options.addOption(
+    static Options options() {
+        return new Options()
+                .addOption(
                         OptionTexts.value(
                                 "i",
                                 "msgId",

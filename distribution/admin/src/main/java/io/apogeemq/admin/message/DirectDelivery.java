@@ -23,15 +23,18 @@ final class DirectDelivery {
 
     private DirectDelivery() {}
 
-    static void addOptions(Options options) {
-        options.addOption(
-                OptionTexts.value(
-                        "g", "consumerGroup", "deliver it to a member of this group; needs -d"));
-        options.addOption(
-                OptionTexts.value(
-                        "d",
-                        "clientId",
-                        "client id of the member; see 'mqadmin consumerConnection'"));
+    static Options options() {
+        return new Options()
+                .addOption(
+                        OptionTexts.value(
+                                "g",
+                                "consumerGroup",
+                                "deliver it to a member of this group; needs -d"))
+                .addOption(
+                        OptionTexts.value(
+                                "d",
+                                "clientId",
+                                "client id of the member; see 'mqadmin consumerConnection'"));
     }
 
     /**
@@ -64,8 +67,8 @@ final class DirectDelivery {
                 failed.add(located.message().msgId() + " with " + result.consumeResult());
             }
         }
-        call.answer(
-                json -> json.beginObject().objects("results", results).endObject(),
+        call.answerMembers(
+                json -> json.objects("results", results),
                 out -> results.forEach(result -> out.println(line(result))));
         if (!failed.isEmpty()) {
             throw new CommandFailed(

@@ -2,7 +2,6 @@ package io.apogeemq.admin.message;
 
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.output.TextTable;
@@ -14,7 +13,6 @@ import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import java.util.List;
-import org.apache.commons.cli.Options;
 
 /**
  * Lists the groups that have dead letters, or the dead letters of one group. Threads: confined to
@@ -27,27 +25,18 @@ public final class ListDeadLetters {
     private ListDeadLetters() {}
 
     public static Command command() {
-        return new Command(
-                Subject.MESSAGES,
-                "dlqList",
-                "list the groups that have dead letters, or the dead letters of one group",
-                DeadLetterOptions.addTo(
-                                new Options()
-                                        .addOption(
-                                                OptionTexts.value(
-                                                        "g",
-                                                        "groupName",
-                                                        "consumer group (default: a summary of"
-                                                                + " all)")))
-                        .addOption(
-                                OptionTexts.value(
-                                        "m",
-                                        "maxNum",
-                                        "maximum number of messages, oldest first (default: "
-                                                + DEFAULT_MESSAGES
-                                                + ")")),
-                List.of("", "-g billing", "-g billing -k order-4711"),
-                ListDeadLetters::run);
+        return Command.named("dlqList", Subject.MESSAGES)
+                .purpose("list the groups that have dead letters, or the dead letters of one group")
+                .value("g", "groupName", "consumer group (default: a summary of" + " all)")
+                .with(DeadLetterOptions.options())
+                .value(
+                        "m",
+                        "maxNum",
+                        "maximum number of messages, oldest first (default: "
+                                + DEFAULT_MESSAGES
+                                + ")")
+                .examples("", "-g billing", "-g billing -k order-4711")
+                .runs(ListDeadLetters::run);
     }
 
     private static void run(Invocation call) {
@@ -64,8 +53,8 @@ public final class ListDeadLetters {
 
     private static void listGroups(Invocation call) {
         List<DeadLetterCount> groups = call.admin().deadLetters().groups();
-        call.answer(
-                json -> json.beginObject().objects("groups", jsonOf(groups)).endObject(),
+        call.answerMembers(
+                json -> json.objects("groups", jsonOf(groups)),
                 out -> {
                     TextTable table =
                             new TextTable()
@@ -106,19 +95,13 @@ public final class ListDeadLetters {
             Invocation call, String group, DeadLetterFilter filter, int most) {
         List<LocatedMessage> found = call.admin().deadLetters().find(group, filter, most + 1);
         List<LocatedMessage> shown = found.subList(0, Math.min(most, found.size()));
-        call.answer(
+        call.answerMembers(
                 json ->
-                        json.beginObject()
-                                .objects(
-                                        "messages",
-                                        shown.stream()
-                                                .map(
-                                                        it ->
-                                                                new ReadMessage(
-                                                                        it.brokerName(),
-                                                                        it.message()))
-                                                .toList())
-                                .endObject(),
+                        json.objects(
+                                "messages",
+                                shown.stream()
+                                        .map(it -> new ReadMessage(it.brokerName(), it.message()))
+                                        .toList()),
                 out -> {
                     TextTable table =
                             new TextTable()

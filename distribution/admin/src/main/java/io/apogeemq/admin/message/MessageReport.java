@@ -30,8 +30,8 @@ record MessageReport(LocatedMessage located, List<MessageTrack> tracks) implemen
 
     /** Prints the output of a message query. */
     static void answer(Invocation call, List<MessageReport> reports, boolean withOffsetId) {
-        call.answer(
-                json -> json.beginObject().objects("messages", reports).endObject(),
+        call.answerMembers(
+                json -> json.objects("messages", reports),
                 out -> reports.forEach(report -> report.print(out, withOffsetId)));
     }
 

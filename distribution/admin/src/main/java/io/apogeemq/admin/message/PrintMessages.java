@@ -11,7 +11,6 @@ import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.TagExpression;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.json.WireJson;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -47,31 +46,25 @@ public final class PrintMessages {
     }
 
     public static Command ofTopic() {
-        return new Command(
-                Subject.MESSAGES,
-                "printMsg",
-                "print all messages of a topic",
-                options(true),
-                List.of("-t orders", "-t orders -s 'created || paid' -b 2026-01-31#08:00:00:000"),
-                call -> new PrintMessages(call, true).printTopic());
+        return Command.named("printMsg", Subject.MESSAGES)
+                .purpose("print all messages of a topic")
+                .with(options(true))
+                .examples("-t orders", "-t orders -s 'created || paid' -b 2026-01-31#08:00:00:000")
+                .runs(call -> new PrintMessages(call, true).printTopic());
     }
 
     public static Command ofQueue() {
-        return new Command(
-                Subject.MESSAGES,
-                "printMsgByQueue",
-                "print the messages of one queue, or count them by tag",
-                options(false)
-                        .addOption(OptionTexts.required("a", "brokerName", "name of the broker"))
-                        .addOption(OptionTexts.required("i", "queueId", "the queue"))
-                        .addOption(OptionTexts.value("p", "print", "true: print the messages"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "f", "calculate", "true: count the messages of each tag")),
-                List.of(
+        return Command.named("printMsgByQueue", Subject.MESSAGES)
+                .purpose("print the messages of one queue, or count them by tag")
+                .with(options(false))
+                .required("a", "brokerName", "name of the broker")
+                .required("i", "queueId", "the queue")
+                .value("p", "print", "true: print the messages")
+                .value("f", "calculate", "true: count the messages of each tag")
+                .examples(
                         "-t orders -a broker-a -i 0 -p true -d true",
-                        "-t orders -a broker-a -i 0 -f true"),
-                call -> new PrintMessages(call, false).printQueue());
+                        "-t orders -a broker-a -i 0 -f true")
+                .runs(call -> new PrintMessages(call, false).printQueue());
     }
 
     private static Options options(boolean printsBodies) {

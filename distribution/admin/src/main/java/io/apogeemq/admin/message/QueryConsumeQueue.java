@@ -4,7 +4,6 @@ import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.ConsumeQueueEntries;
@@ -13,7 +12,6 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.apache.commons.cli.Options;
 
 /** Shows entries of a ConsumeQueue. Threads: confined to the main thread. */
 public final class QueryConsumeQueue {
@@ -23,33 +21,18 @@ public final class QueryConsumeQueue {
     private QueryConsumeQueue() {}
 
     public static Command command() {
-        return new Command(
-                Subject.MESSAGES,
-                "queryCq",
-                "show where the entries of a queue point into the log",
-                new Options()
-                        .addOption(OptionTexts.required("t", "topic", "name of the topic"))
-                        .addOption(OptionTexts.required("q", "queue", "the queue id"))
-                        .addOption(OptionTexts.required("i", "index", "offset of the first entry"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "c",
-                                        "count",
-                                        "number of entries (default: 10, at most 10000)"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "b",
-                                        "broker",
-                                        "the broker, host:port (default: the first of the topic)"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "g",
-                                        "consumer",
-                                        "try the tag filter of this group on each entry")),
-                List.of(
+        return Command.named("queryCq", Subject.MESSAGES)
+                .purpose("show where the entries of a queue point into the log")
+                .required("t", "topic", "name of the topic")
+                .required("q", "queue", "the queue id")
+                .required("i", "index", "offset of the first entry")
+                .value("c", "count", "number of entries (default: 10, at most 10000)")
+                .value("b", "broker", "the broker, host:port (default: the first of the topic)")
+                .value("g", "consumer", "try the tag filter of this group on each entry")
+                .examples(
                         "-t orders -q 0 -i 4711",
-                        "-t orders -q 0 -i 0 -c 3 -b 192.0.2.1:10911 -g billing"),
-                QueryConsumeQueue::run);
+                        "-t orders -q 0 -i 0 -c 3 -b 192.0.2.1:10911 -g billing")
+                .runs(QueryConsumeQueue::run);
     }
 
     private static void run(Invocation call) {

@@ -2,7 +2,6 @@ package io.apogeemq.admin.message;
 
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.client.admin.LocatedMessage;
@@ -11,7 +10,6 @@ import io.apogeemq.common.message.RecordFormatException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.apache.commons.cli.Options;
 
 /**
  * Shows messages by id, or delivers them to a client. An offset id contains the broker and the log
@@ -26,38 +24,19 @@ public final class QueryMessageById {
     private QueryMessageById() {}
 
     public static Command command() {
-        return new Command(
-                Subject.MESSAGES,
-                "queryMsgById",
-                "show a message by its id",
-                options(),
-                List.of(
+        return Command.named("queryMsgById", Subject.MESSAGES)
+                .purpose("show a message by its id")
+                .required("t", "topic", "its topic")
+                .required("i", "msgId", "offset id or producer-assigned id; several: id,id")
+                .value("c", "cluster", "only the brokers of this cluster")
+                .with(BodyCharset.option("f", "bodyFormat"))
+                .value("s", "sendMessage", "true: send it to its topic again, for all groups")
+                .with(DirectDelivery.options())
+                .examples(
                         "-t orders -i 7F00000100002A9F0000000000000000",
                         "-t orders -i 7F00000100002A9F0000000000000000 -g"
-                                + " billing -d 192.0.2.7@4711#1"),
-                QueryMessageById::run);
-    }
-
-    private static Options options() {
-        Options options =
-                new Options()
-                        .addOption(OptionTexts.required("t", "topic", "its topic"))
-                        .addOption(
-                                OptionTexts.required(
-                                        "i",
-                                        "msgId",
-                                        "offset id or producer-assigned id; several: id,id"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "c", "cluster", "only the brokers of this cluster"))
-                        .addOption(BodyCharset.option("f", "bodyFormat"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "s",
-                                        "sendMessage",
-                                        "true: send it to its topic again, for all groups"));
-        DirectDelivery.addOptions(options);
-        return options;
+                                + " billing -d 192.0.2.7@4711#1")
+                .runs(QueryMessageById::run);
     }
 
     private static void run(Invocation call) {

@@ -3,7 +3,6 @@ package io.apogeemq.admin.message;
 import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.output.TextTable;
@@ -13,7 +12,6 @@ import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.admin.Messages;
 import java.io.PrintStream;
 import java.util.List;
-import org.apache.commons.cli.Options;
 
 /**
  * Lists the newest messages with a key, in storage order.
@@ -27,33 +25,23 @@ public final class QueryMessageByKey {
     private QueryMessageByKey() {}
 
     public static Command command() {
-        return new Command(
-                Subject.MESSAGES,
-                "queryMsgByKey",
-                "list the messages with a key",
-                new Options()
-                        .addOption(OptionTexts.required("t", "topic", "their topic"))
-                        .addOption(OptionTexts.required("k", "msgKey", "the key"))
-                        .addOption(TimeOptions.since("b", "beginTimestamp"))
-                        .addOption(TimeOptions.until("e", "endTimestamp"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "m",
-                                        "maxNum",
-                                        "maximum number of messages, newest first (default: 64, also the limit per"
-                                                + " broker)"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "c", "cluster", "only the brokers of this cluster"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "p",
-                                        "keyType",
-                                        "K: key; T: tag, if the brokers index tags (default: K)")),
-                List.of(
+        return Command.named("queryMsgByKey", Subject.MESSAGES)
+                .purpose("list the messages with a key")
+                .required("t", "topic", "their topic")
+                .required("k", "msgKey", "the key")
+                .with(TimeOptions.since("b", "beginTimestamp"))
+                .with(TimeOptions.until("e", "endTimestamp"))
+                .value(
+                        "m",
+                        "maxNum",
+                        "maximum number of messages, newest first (default: 64, also the limit per"
+                                + " broker)")
+                .value("c", "cluster", "only the brokers of this cluster")
+                .value("p", "keyType", "K: key; T: tag, if the brokers index tags (default: K)")
+                .examples(
                         "-t orders -k order-4711",
-                        "-t orders -k order-4711 -b" + " 2026-01-31#00:00:00:000 -e now"),
-                QueryMessageByKey::run);
+                        "-t orders -k order-4711 -b" + " 2026-01-31#00:00:00:000 -e now")
+                .runs(QueryMessageByKey::run);
     }
 
     private static void run(Invocation call) {
@@ -72,12 +60,8 @@ public final class QueryMessageByKey {
                             + MAX_PER_BROKER
                             + " messages with a key; narrow the time range with -b and -e");
         }
-        call.answer(
-                json ->
-                        json.beginObject()
-                                .member("indexKey", key)
-                                .objects("messages", messages)
-                                .endObject(),
+        call.answerMembers(
+                json -> json.member("indexKey", key).objects("messages", messages),
                 out -> print(out, key, matches.messages()));
     }
 

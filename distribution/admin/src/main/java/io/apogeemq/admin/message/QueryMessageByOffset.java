@@ -4,32 +4,27 @@ import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.admin.PulledMessages;
 import io.apogeemq.client.admin.TopicReader;
 import io.apogeemq.common.topic.MessageQueue;
 import java.util.List;
-import org.apache.commons.cli.Options;
 
 /** Shows the message at an offset of a queue. Threads: confined to the main thread. */
 public final class QueryMessageByOffset {
     private QueryMessageByOffset() {}
 
     public static Command command() {
-        return new Command(
-                Subject.MESSAGES,
-                "queryMsgByOffset",
-                "show the message at an offset of a queue",
-                new Options()
-                        .addOption(OptionTexts.required("t", "topic", "its topic"))
-                        .addOption(OptionTexts.required("b", "brokerName", "name of its broker"))
-                        .addOption(OptionTexts.required("i", "queueId", "its queue"))
-                        .addOption(OptionTexts.required("o", "offset", "its offset in the queue"))
-                        .addOption(BodyCharset.option("f", "bodyFormat")),
-                List.of("-t orders -b broker-a -i 0 -o 4711"),
-                QueryMessageByOffset::run);
+        return Command.named("queryMsgByOffset", Subject.MESSAGES)
+                .purpose("show the message at an offset of a queue")
+                .required("t", "topic", "its topic")
+                .required("b", "brokerName", "name of its broker")
+                .required("i", "queueId", "its queue")
+                .required("o", "offset", "its offset in the queue")
+                .with(BodyCharset.option("f", "bodyFormat"))
+                .examples("-t orders -b broker-a -i 0 -o 4711")
+                .runs(QueryMessageByOffset::run);
     }
 
     private static void run(Invocation call) {

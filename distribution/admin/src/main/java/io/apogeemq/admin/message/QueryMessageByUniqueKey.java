@@ -3,11 +3,9 @@ package io.apogeemq.admin.message;
 import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.client.admin.LocatedMessage;
 import java.util.List;
-import org.apache.commons.cli.Options;
 
 /**
  * Shows the newest message with a producer-assigned id, or all. There are several if the producer
@@ -19,33 +17,21 @@ public final class QueryMessageByUniqueKey {
     private QueryMessageByUniqueKey() {}
 
     public static Command command() {
-        return new Command(
-                Subject.MESSAGES,
-                "queryMsgByUniqueKey",
-                "show a message by its producer-assigned id",
-                options(),
-                List.of("-t orders -i 7F0000010A2B3C4D5E6F0001A2B3C4D5"),
-                QueryMessageByUniqueKey::run);
-    }
-
-    private static Options options() {
-        Options options =
-                new Options()
-                        .addOption(OptionTexts.required("t", "topic", "its topic"))
-                        .addOption(OptionTexts.required("i", "msgId", "producer-assigned id"))
-                        .addOption(
-                                OptionTexts.flag(
-                                        "a",
-                                        "showAll",
-                                        "all messages with this id, newest first; at most "
-                                                + MessageSearch.MAX_MESSAGES))
-                        .addOption(
-                                OptionTexts.value(
-                                        "c", "cluster", "only the brokers of this cluster"))
-                        .addOption(TimeOptions.since("s", "startTime"))
-                        .addOption(TimeOptions.until("e", "endTime"));
-        DirectDelivery.addOptions(options);
-        return options;
+        return Command.named("queryMsgByUniqueKey", Subject.MESSAGES)
+                .purpose("show a message by its producer-assigned id")
+                .required("t", "topic", "its topic")
+                .required("i", "msgId", "producer-assigned id")
+                .flag(
+                        "a",
+                        "showAll",
+                        "all messages with this id, newest first; at most "
+                                + MessageSearch.MAX_MESSAGES)
+                .value("c", "cluster", "only the brokers of this cluster")
+                .with(TimeOptions.since("s", "startTime"))
+                .with(TimeOptions.until("e", "endTime"))
+                .with(DirectDelivery.options())
+                .examples("-t orders -i 7F0000010A2B3C4D5E6F0001A2B3C4D5")
+                .runs(QueryMessageByUniqueKey::run);
     }
 
     private static void run(Invocation call) {

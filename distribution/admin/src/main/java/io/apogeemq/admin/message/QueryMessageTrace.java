@@ -4,15 +4,12 @@ import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.client.admin.KeyMatches;
 import io.apogeemq.client.admin.KeySearch;
 import io.apogeemq.client.admin.NotFoundException;
 import io.apogeemq.common.topic.TopicName;
-import java.util.List;
 import java.util.Optional;
-import org.apache.commons.cli.Options;
 
 /**
  * Shows what clients did with a message, if they traced it.
@@ -25,29 +22,22 @@ public final class QueryMessageTrace {
     private QueryMessageTrace() {}
 
     public static Command command() {
-        return new Command(
-                Subject.MESSAGES,
-                "queryMsgTraceById",
-                "show who sent and consumed a message, if the clients trace",
-                new Options()
-                        .addOption(
-                                OptionTexts.required(
-                                        "i", "msgId", "the message's producer-assigned id"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "t",
-                                        "traceTopic",
-                                        "topic with the traces (default: " + TopicName.TRACE + ")"))
-                        .addOption(TimeOptions.since("b", "beginTimestamp"))
-                        .addOption(TimeOptions.until("e", "endTimestamp"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "c",
-                                        "maxNum",
-                                        "maximum number of trace messages, newest first (default:"
-                                                + " 64, also the limit per broker)")),
-                List.of("-i 7F0000010A2B3C4D5E6F0001A2B3C4D5"),
-                QueryMessageTrace::run);
+        return Command.named("queryMsgTraceById", Subject.MESSAGES)
+                .purpose("show who sent and consumed a message, if the clients trace")
+                .required("i", "msgId", "the message's producer-assigned id")
+                .value(
+                        "t",
+                        "traceTopic",
+                        "topic with the traces (default: " + TopicName.TRACE + ")")
+                .with(TimeOptions.since("b", "beginTimestamp"))
+                .with(TimeOptions.until("e", "endTimestamp"))
+                .value(
+                        "c",
+                        "maxNum",
+                        "maximum number of trace messages, newest first (default:"
+                                + " 64, also the limit per broker)")
+                .examples("-i 7F0000010A2B3C4D5E6F0001A2B3C4D5")
+                .runs(QueryMessageTrace::run);
     }
 
     private static void run(Invocation call) {

@@ -19,8 +19,6 @@ import io.apogeemq.remoting.protocol.redrive.RedriveStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.apache.commons.cli.OptionGroup;
-import org.apache.commons.cli.Options;
 
 /**
  * Makes the brokers send dead letters of a group again, waits, and prints the result. Without a
@@ -35,45 +33,35 @@ public final class RedriveDeadLetters {
     private RedriveDeadLetters() {}
 
     public static Command command() {
-        return new Command(
-                Subject.MESSAGES,
-                "dlqRedrive",
-                "send dead letters of a group again, by default to that group only",
-                options(),
-                List.of(
+        return Command.named("dlqRedrive", Subject.MESSAGES)
+                .purpose("send dead letters of a group again, by default to that group only")
+                .required("g", "groupName", "consumer group")
+                .with(DeadLetterOptions.options())
+                .flag("a", "all", "all dead letters of the group")
+                .with(
+                        OptionTexts.atMostOneOf(
+                                OptionTexts.value("t", "topic", "send to this topic"),
+                                OptionTexts.flag(
+                                        null,
+                                        "toOrigin",
+                                        "send to the topic each message came from: all its groups get it again")))
+                .value(
+                        "rate",
+                        "maximum number of messages per second on each broker (default: "
+                                + DEFAULT_RATE
+                                + ")")
+                .with(
+                        OptionTexts.atMostOneOf(
+                                OptionTexts.flag(null, "dryRun", "only count the messages"),
+                                OptionTexts.flag("s", "status", "only show the latest redrives"),
+                                OptionTexts.flag("x", "stop", "stop the running redrive")))
+                .examples(
                         "-g billing -i 7F00000100002A9F0000000000000000",
                         "-g billing --all --dryRun",
                         "-g billing --all --rate 50",
                         "-g billing -o orders --toOrigin",
-                        "-g billing --status"),
-                RedriveDeadLetters::run);
-    }
-
-    private static Options options() {
-        OptionGroup target = new OptionGroup();
-        target.addOption(OptionTexts.value("t", "topic", "send to this topic"));
-        target.addOption(
-                OptionTexts.flag(
-                        null,
-                        "toOrigin",
-                        "send to the topic each message came from: all its groups get it again"));
-        OptionGroup other = new OptionGroup();
-        other.addOption(OptionTexts.flag(null, "dryRun", "only count the messages"));
-        other.addOption(OptionTexts.flag("s", "status", "only show the latest redrives"));
-        other.addOption(OptionTexts.flag("x", "stop", "stop the running redrive"));
-        return DeadLetterOptions.addTo(
-                        new Options()
-                                .addOption(
-                                        OptionTexts.required("g", "groupName", "consumer group")))
-                .addOption(OptionTexts.flag("a", "all", "all dead letters of the group"))
-                .addOptionGroup(target)
-                .addOption(
-                        OptionTexts.value(
-                                "rate",
-                                "maximum number of messages per second on each broker (default: "
-                                        + DEFAULT_RATE
-                                        + ")"))
-                .addOptionGroup(other);
+                        "-g billing --status")
+                .runs(RedriveDeadLetters::run);
     }
 
     private static void run(Invocation call) {
@@ -96,8 +84,8 @@ public final class RedriveDeadLetters {
                                             ? deadLetters.stopRedrive(address, group)
                                             : deadLetters.redrives(address, group)));
         }
-        call.answer(
-                json -> json.beginObject().objectsByName("brokers", results).endObject(),
+        call.answerMembers(
+                json -> json.objectsByName("brokers", results),
                 out ->
                         results.forEach(
                                 (address, list) ->

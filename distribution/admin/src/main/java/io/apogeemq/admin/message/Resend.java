@@ -54,6 +54,6 @@ final class Resend {
                                         .endObject());
             }
         }
-        call.answer(json -> json.beginObject().objects("results", results).endObject(), out -> {});
+        call.answerMembers(json -> json.objects("results", results), out -> {});
     }
 }

@@ -4,7 +4,6 @@ import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.output.TextTable;
@@ -15,7 +14,6 @@ import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.MessageQueue;
 import java.time.Duration;
 import java.util.List;
-import org.apache.commons.cli.Options;
 
 /** Sends one message. Threads: confined to the main thread. */
 public final class SendMessage {
@@ -29,28 +27,19 @@ public final class SendMessage {
     private SendMessage() {}
 
     public static Command command() {
-        return new Command(
-                Subject.MESSAGES,
-                "sendMessage",
-                "send one message",
-                options(),
-                List.of(
+        return Command.named("sendMessage", Subject.MESSAGES)
+                .purpose("send one message")
+                .required("t", "topic", "topic to send to")
+                .required("p", "body", "body, sent as UTF-8")
+                .value("k", "key", "keys, separated by blanks")
+                .value("c", "tags", "tag")
+                .value("b", "broker", "name of the broker to send to")
+                .value("i", "qid", "queue id on that broker; needs -b")
+                .value("m", "msgTraceEnable", "true: trace it, for queryMsgTraceById")
+                .examples(
                         "-t orders -p \"order 4711\"",
-                        "-t orders -p paid -k 4711 -c paid -b broker-a -i 0"),
-                SendMessage::run);
-    }
-
-    private static Options options() {
-        return new Options()
-                .addOption(OptionTexts.required("t", "topic", "topic to send to"))
-                .addOption(OptionTexts.required("p", "body", "body, sent as UTF-8"))
-                .addOption(OptionTexts.value("k", "key", "keys, separated by blanks"))
-                .addOption(OptionTexts.value("c", "tags", "tag"))
-                .addOption(OptionTexts.value("b", "broker", "name of the broker to send to"))
-                .addOption(OptionTexts.value("i", "qid", "queue id on that broker; needs -b"))
-                .addOption(
-                        OptionTexts.value(
-                                "m", "msgTraceEnable", "true: trace it, for queryMsgTraceById"));
+                        "-t orders -p paid -k 4711 -c paid -b broker-a -i 0")
+                .runs(SendMessage::run);
     }
 
     private static void run(Invocation call) {
@@ -62,16 +51,14 @@ public final class SendMessage {
         }
         try (Producer producer = settings.build()) {
             SendReceipt receipt = producer.send(message, options(call.arguments(), producer));
-            call.answer(
+            call.answerMembers(
                     json ->
-                            json.beginObject()
-                                    .member("brokerName", receipt.queue().brokerName())
+                            json.member("brokerName", receipt.queue().brokerName())
                                     .member("msgId", receipt.messageId())
                                     .member("offsetMsgId", receipt.offsetMessageId())
                                     .member("queueId", receipt.queue().queueId())
                                     .member("queueOffset", receipt.queueOffset())
-                                    .member("sendResult", receipt.status().name())
-                                    .endObject(),
+                                    .member("sendResult", receipt.status().name()),
                     out ->
                             new TextTable()
                                     .column("#Broker Name", 32)

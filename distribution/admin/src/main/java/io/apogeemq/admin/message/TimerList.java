@@ -10,10 +10,7 @@ import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.remoting.protocol.timer.WaitingTimer;
 import io.apogeemq.remoting.protocol.timer.WaitingTimerList;
 import java.io.PrintStream;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import org.apache.commons.cli.Options;
 
 /**
  * Lists messages that wait for their delivery time, the next due ones first. Threads: confined to
@@ -26,35 +23,24 @@ public final class TimerList {
     private TimerList() {}
 
     public static Command command() {
-        return new Command(
-                Subject.MESSAGES,
-                "timerList",
-                "list the messages that wait for their delivery time, the next due ones first",
-                new Options()
-                        .addOptionGroup(OptionTexts.brokerOrCluster())
-                        .addOption(OptionTexts.value("t", "topic", "only messages for this topic"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "m",
-                                        "maxNum",
-                                        "maximum number per broker (default: "
-                                                + DEFAULT_MOST
-                                                + ")")),
-                List.of("-c DefaultCluster", "-b 192.0.2.1:10911 -t orders -m 1000"),
-                TimerList::run);
+        return Command.named("timerList", Subject.MESSAGES)
+                .purpose(
+                        "list the messages that wait for their delivery time, the next due ones first")
+                .with(OptionTexts.brokerOrCluster())
+                .value("t", "topic", "only messages for this topic")
+                .value("m", "maxNum", "maximum number per broker (default: " + DEFAULT_MOST + ")")
+                .examples("-c DefaultCluster", "-b 192.0.2.1:10911 -t orders -m 1000")
+                .runs(TimerList::run);
     }
 
     private static void run(Invocation call) {
         int most = call.arguments().intOr("maxNum", DEFAULT_MOST, 1, MOST);
         String topic = call.arguments().text("topic").orElse("");
         Targets targets = Targets.of(call);
-        Map<String, WaitingTimerList> results = new TreeMap<>();
-        targets.each(
-                address ->
-                        results.put(address, call.admin().timers().next(address, topic, 0, most)));
-        call.answer(
-                json -> json.beginObject().objectsByName("brokers", results).endObject(),
-                out -> print(out, results));
+        Map<String, WaitingTimerList> results =
+                targets.ask(address -> call.admin().timers().next(address, topic, 0, most));
+        call.answerMembers(
+                json -> json.objectsByName("brokers", results), out -> print(out, results));
         targets.requireAll();
     }
 

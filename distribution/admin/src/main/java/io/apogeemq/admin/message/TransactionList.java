@@ -9,11 +9,8 @@ import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.remoting.protocol.transaction.OpenTransaction;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
 import java.io.PrintStream;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.apache.commons.cli.Options;
 
 /**
  * Lists transactions that no producer has ended yet, the oldest first. Threads: confined to the main
@@ -26,33 +23,21 @@ public final class TransactionList {
     private TransactionList() {}
 
     public static Command command() {
-        return new Command(
-                Subject.MESSAGES,
-                "transactionList",
-                "list the transactions that are neither committed nor rolled back",
-                new Options()
-                        .addOptionGroup(OptionTexts.brokerOrCluster())
-                        .addOption(
-                                OptionTexts.value(
-                                        "m",
-                                        "maxNum",
-                                        "maximum number per broker (default: "
-                                                + DEFAULT_MOST
-                                                + ")")),
-                List.of("-c DefaultCluster", "-b 192.0.2.1:10911 -m 1000"),
-                TransactionList::run);
+        return Command.named("transactionList", Subject.MESSAGES)
+                .purpose("list the transactions that are neither committed nor rolled back")
+                .with(OptionTexts.brokerOrCluster())
+                .value("m", "maxNum", "maximum number per broker (default: " + DEFAULT_MOST + ")")
+                .examples("-c DefaultCluster", "-b 192.0.2.1:10911 -m 1000")
+                .runs(TransactionList::run);
     }
 
     private static void run(Invocation call) {
         int most = call.arguments().intOr("maxNum", DEFAULT_MOST, 1, MOST);
         Targets targets = Targets.of(call);
-        Map<String, OpenTransactionList> results = new TreeMap<>();
-        targets.each(
-                address ->
-                        results.put(address, call.admin().transactions().oldest(address, 0, most)));
-        call.answer(
-                json -> json.beginObject().objectsByName("brokers", results).endObject(),
-                out -> print(out, results));
+        Map<String, OpenTransactionList> results =
+                targets.ask(address -> call.admin().transactions().oldest(address, 0, most));
+        call.answerMembers(
+                json -> json.objectsByName("brokers", results), out -> print(out, results));
         targets.requireAll();
     }
 

@@ -9,9 +9,6 @@ import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.user.AccessGap;
 import io.apogeemq.broker.config.BrokerConfigKeys.BrokerRole;
 import java.time.Duration;
-import java.util.List;
-import org.apache.commons.cli.OptionGroup;
-import org.apache.commons.cli.Options;
 
 /** The command line of a {@link Migration}. Threads: confined to the main thread. */
 public final class Migrate {
@@ -20,39 +17,29 @@ public final class Migrate {
     private Migrate() {}
 
     public static Command command() {
-        OptionGroup mode = new OptionGroup();
-        mode.addOption(OptionTexts.flag(null, "dryRun", "only compare the brokers"));
-        mode.addOption(
-                OptionTexts.flag(null, "abort", "make the old master accept messages again"));
-        mode.addOption(
-                OptionTexts.value(
-                        "logEnd",
-                        "go on after the old master was stopped; an earlier run has printed the value"));
-        return new Command(
-                Subject.CLUSTER,
-                "migrate",
-                "replace a running master by its slave: from Apache's broker to ours, or back",
-                new Options()
-                        .addOption(OptionTexts.required("f", "from", "the master, host:port"))
-                        .addOption(OptionTexts.required("t", "to", "its slave, host:port"))
-                        .addOption(
+        return Command.named("migrate", Subject.CLUSTER)
+                .purpose(
+                        "replace a running master by its slave: from Apache's broker to ours, or back")
+                .required("f", "from", "the master, host:port")
+                .required("t", "to", "its slave, host:port")
+                .value("role", "SYNC_MASTER or ASYNC_MASTER; default: that of the old master")
+                .value(
+                        "timeout",
+                        "seconds to wait for each check, and for you; default: "
+                                + DEFAULT_TIMEOUT_SECONDS)
+                .value("accept", "settings that may differ between the brokers, key,key")
+                .with(
+                        OptionTexts.atMostOneOf(
+                                OptionTexts.flag(null, "dryRun", "only compare the brokers"),
+                                OptionTexts.flag(
+                                        null, "abort", "make the old master accept messages again"),
                                 OptionTexts.value(
-                                        "role",
-                                        "SYNC_MASTER or ASYNC_MASTER; default: that of the old master"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "timeout",
-                                        "seconds to wait for each check, and for you; default: "
-                                                + DEFAULT_TIMEOUT_SECONDS))
-                        .addOption(
-                                OptionTexts.value(
-                                        "accept",
-                                        "settings that may differ between the brokers, key,key"))
-                        .addOptionGroup(mode),
-                List.of(
+                                        "logEnd",
+                                        "go on after the old master was stopped; an earlier run has printed the value")))
+                .examples(
                         "-f 192.0.2.1:10911 -t 192.0.2.2:10911 --dryRun",
-                        "-f 192.0.2.1:10911 -t 192.0.2.2:10911"),
-                Migrate::run);
+                        "-f 192.0.2.1:10911 -t 192.0.2.2:10911")
+                .runs(Migrate::run);
     }
 
     private static void run(Invocation call) {
@@ -104,12 +91,8 @@ public final class Migrate {
     }
 
     private static void answer(Invocation call, String state, Member master, String text) {
-        call.answer(
-                json ->
-                        json.beginObject()
-                                .member("master", master.address())
-                                .member("state", state)
-                                .endObject(),
+        call.answerMembers(
+                json -> json.member("master", master.address()).member("state", state),
                 out -> out.println(text));
     }
 }

@@ -21,7 +21,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.apache.commons.cli.Option;
 import org.apache.commons.cli.Options;
 
 /**
@@ -153,8 +152,7 @@ public final class MqStore {
 
     private static Options withCommonOptions(Options own) {
         Options options = new Options().addOptions(own);
-        options.addOption(
-                Option.builder().longOpt("verbose").desc("show the trace of an error").get());
+        options.addOption(OptionTexts.flag(null, "verbose", "show the trace of an error"));
         options.addOption(OptionTexts.flag("h", "help", "show this help"));
         return options;
     }

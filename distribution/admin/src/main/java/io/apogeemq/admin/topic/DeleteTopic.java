@@ -2,12 +2,9 @@ package io.apogeemq.admin.topic;
 
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.client.admin.AdminClient;
-import java.util.List;
-import org.apache.commons.cli.Options;
 
 /**
  * Deletes a topic on the masters of a cluster and on all NameServers.
@@ -18,15 +15,12 @@ public final class DeleteTopic {
     private DeleteTopic() {}
 
     public static Command command() {
-        return new Command(
-                Subject.TOPICS,
-                "deleteTopic",
-                "delete a topic and its messages",
-                new Options()
-                        .addOption(OptionTexts.required("t", "topic", "name of the topic"))
-                        .addOption(OptionTexts.required("c", "clusterName", "its cluster")),
-                List.of("-c DefaultCluster -t orders"),
-                DeleteTopic::run);
+        return Command.named("deleteTopic", Subject.TOPICS)
+                .purpose("delete a topic and its messages")
+                .required("t", "topic", "name of the topic")
+                .required("c", "clusterName", "its cluster")
+                .examples("-c DefaultCluster -t orders")
+                .runs(DeleteTopic::run);
     }
 
     /**
@@ -49,14 +43,9 @@ public final class DeleteTopic {
         String clusterName = call.arguments().require("clusterName");
         String deleted = "delete topic [" + topic + "] from cluster [" + clusterName + "] success.";
         Targets targets = delete(call.admin(), topic, clusterName, () -> call.line(deleted));
-        call.answer(
-                json -> {
-                    json.beginObject();
-                    targets.writeDone(json)
-                            .member("clusterName", clusterName)
-                            .member("topic", topic)
-                            .endObject();
-                },
+        targets.finish(
+                call,
+                json -> json.member("clusterName", clusterName).member("topic", topic),
                 out -> out.println("delete topic [" + topic + "] from NameServer success."));
     }
 }

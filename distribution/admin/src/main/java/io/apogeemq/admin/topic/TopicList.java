@@ -2,7 +2,6 @@ package io.apogeemq.admin.topic;
 
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.client.admin.Topics;
@@ -15,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.apache.commons.cli.Options;
 
 /** Lists topics, optionally with clusters and groups. Threads: confined to the main thread. */
 public final class TopicList {
@@ -25,18 +23,11 @@ public final class TopicList {
     private TopicList() {}
 
     public static Command command() {
-        return new Command(
-                Subject.TOPICS,
-                "topicList",
-                "list the names of all topics",
-                new Options()
-                        .addOption(
-                                OptionTexts.flag(
-                                        "c",
-                                        "clusterModel",
-                                        "show the cluster and consumer groups of each topic")),
-                List.of("", "-c"),
-                TopicList::run);
+        return Command.named("topicList", Subject.TOPICS)
+                .purpose("list the names of all topics")
+                .flag("c", "clusterModel", "show the cluster and consumer groups of each topic")
+                .examples("", "-c")
+                .runs(TopicList::run);
     }
 
     private static void run(Invocation call) {
@@ -45,9 +36,8 @@ public final class TopicList {
             printWithGroups(call, names);
             return;
         }
-        call.answer(
-                json -> json.beginObject().strings("topics", names).endObject(),
-                out -> names.forEach(out::println));
+        call.answerMembers(
+                json -> json.strings("topics", names), out -> names.forEach(out::println));
     }
 
     private static void printWithGroups(Invocation call, SortedSet<String> names) {
@@ -57,8 +47,8 @@ public final class TopicList {
                 rows.addAll(rows(call.admin().topics(), topic));
             }
         }
-        call.answer(
-                json -> json.beginObject().objects("topics", rows).endObject(),
+        call.answerMembers(
+                json -> json.objects("topics", rows),
                 out -> {
                     TextTable table =
                             new TextTable()

@@ -2,7 +2,6 @@ package io.apogeemq.admin.topic;
 
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.output.IndentedJson;
 import io.apogeemq.admin.output.TextTable;
@@ -11,26 +10,21 @@ import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import java.io.PrintStream;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.apache.commons.cli.Options;
 
 /** Shows the route of a topic. Threads: confined to the main thread. */
 public final class TopicRoute {
     private TopicRoute() {}
 
     public static Command command() {
-        return new Command(
-                Subject.TOPICS,
-                "topicRoute",
-                "show the brokers of a topic",
-                new Options()
-                        .addOption(OptionTexts.required("t", "topic", "name of the topic"))
-                        .addOption(OptionTexts.flag("l", "list", "as a table")),
-                List.of("-t orders", "-t orders -l"),
-                TopicRoute::run);
+        return Command.named("topicRoute", Subject.TOPICS)
+                .purpose("show the brokers of a topic")
+                .required("t", "topic", "name of the topic")
+                .flag("l", "list", "as a table")
+                .examples("-t orders", "-t orders -l")
+                .runs(TopicRoute::run);
     }
 
     private static void run(Invocation call) {

@@ -2,7 +2,6 @@ package io.apogeemq.admin.topic;
 
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.admin.output.TimeText;
@@ -11,9 +10,7 @@ import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.topic.TopicOffset;
 import io.apogeemq.remoting.protocol.topic.TopicStatsTable;
 import java.io.PrintStream;
-import java.util.List;
 import java.util.Map;
-import org.apache.commons.cli.Options;
 
 /**
  * Shows offsets and last write time of all queues of a topic.
@@ -24,17 +21,12 @@ public final class TopicStatus {
     private TopicStatus() {}
 
     public static Command command() {
-        return new Command(
-                Subject.TOPICS,
-                "topicStatus",
-                "show the offsets of all queues of a topic",
-                new Options()
-                        .addOption(OptionTexts.required("t", "topic", "name of the topic"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "c", "cluster", "only the brokers of this cluster")),
-                List.of("-t orders"),
-                TopicStatus::run);
+        return Command.named("topicStatus", Subject.TOPICS)
+                .purpose("show the offsets of all queues of a topic")
+                .required("t", "topic", "name of the topic")
+                .value("c", "cluster", "only the brokers of this cluster")
+                .examples("-t orders")
+                .runs(TopicStatus::run);
     }
 
     private static void run(Invocation call) {

@@ -3,14 +3,11 @@ package io.apogeemq.admin.topic;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.client.admin.Topics;
-import java.util.List;
 import java.util.stream.Stream;
-import org.apache.commons.cli.Options;
 
 /**
  * Reads, replaces or deletes the order configuration of a topic: the queues that producers use while the
@@ -22,18 +19,13 @@ public final class UpdateOrderConf {
     private UpdateOrderConf() {}
 
     public static Command command() {
-        return new Command(
-                Subject.TOPICS,
-                "updateOrderConf",
-                "show, set or delete the queues that are fixed for ordered sends",
-                new Options()
-                        .addOption(OptionTexts.required("t", "topic", "name of the topic"))
-                        .addOption(OptionTexts.required("m", "method", "get, put or delete"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "v", "orderConf", "for put: broker:queues;broker:queues")),
-                List.of("-t orders -m get", "-t orders -m put -v 'broker-a:8;broker-b:8'"),
-                UpdateOrderConf::run);
+        return Command.named("updateOrderConf", Subject.TOPICS)
+                .purpose("show, set or delete the queues that are fixed for ordered sends")
+                .required("t", "topic", "name of the topic")
+                .required("m", "method", "get, put or delete")
+                .value("v", "orderConf", "for put: broker:queues;broker:queues")
+                .examples("-t orders -m get", "-t orders -m put -v 'broker-a:8;broker-b:8'")
+                .runs(UpdateOrderConf::run);
     }
 
     private static void run(Invocation call) {
@@ -54,12 +46,8 @@ public final class UpdateOrderConf {
             throw new CommandFailed(
                     "topic '" + topic + "' has no order configuration; set one with -m put");
         }
-        call.answer(
-                json ->
-                        json.beginObject()
-                                .member("orderConf", order)
-                                .member("topic", topic)
-                                .endObject(),
+        call.answerMembers(
+                json -> json.member("orderConf", order).member("topic", topic),
                 out ->
                         out.println(
                                 "get orderConf success. topic=["

@@ -15,11 +15,9 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicFilterType;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.apache.commons.cli.Options;
 
 /** Creates a topic or changes its settings. Threads: confined to the main thread. */
 public final class UpdateTopic {
@@ -29,38 +27,21 @@ public final class UpdateTopic {
     private UpdateTopic() {}
 
     public static Command command() {
-        return new Command(
-                Subject.TOPICS,
-                "updateTopic",
-                "create a topic or change its settings",
-                new Options()
-                        .addOptionGroup(OptionTexts.brokerOrCluster())
-                        .addOption(OptionTexts.required("t", "topic", "name of the topic"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "r",
-                                        "readQueueNums",
-                                        "queues to consume from (default: 8)"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "w", "writeQueueNums", "queues to send to (default: 8)"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "p", "perm", "2 write, 4 read, 6 both (default: 6)"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "o", "order", "true: fix the queues for ordered sends"))
-                        .addOption(OptionTexts.value("u", "unit", "true: a unit topic"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "s", "hasUnitSub", "true: has unit subscriptions"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "a", "attributes", "attribute changes: +name=value,-name")),
-                List.of(
+        return Command.named("updateTopic", Subject.TOPICS)
+                .purpose("create a topic or change its settings")
+                .with(OptionTexts.brokerOrCluster())
+                .required("t", "topic", "name of the topic")
+                .value("r", "readQueueNums", "queues to consume from (default: 8)")
+                .value("w", "writeQueueNums", "queues to send to (default: 8)")
+                .value("p", "perm", "2 write, 4 read, 6 both (default: 6)")
+                .value("o", "order", "true: fix the queues for ordered sends")
+                .value("u", "unit", "true: a unit topic")
+                .value("s", "hasUnitSub", "true: has unit subscriptions")
+                .value("a", "attributes", "attribute changes: +name=value,-name")
+                .examples(
                         "-c DefaultCluster -t orders -r 16 -w 16",
-                        "-b 192.0.2.1:10911 -t orders -p 4"),
-                UpdateTopic::run);
+                        "-b 192.0.2.1:10911 -t orders -p 4")
+                .runs(UpdateTopic::run);
     }
 
     private static void run(Invocation call) {
@@ -76,16 +57,12 @@ public final class UpdateTopic {
                     call.line("create topic to " + address + " success.");
                 });
         String order = config.order() ? fixOrder(call, config, targets) : "";
-        call.answer(
-                json -> {
-                    json.beginObject();
-                    targets.writeDone(json).memberUnlessEmpty("orderConf", order);
-                    json.name("topic");
-                    TopicConfigJson.write(json, config);
-                    json.endObject();
-                },
+        targets.finish(
+                call,
+                json ->
+                        json.memberUnlessEmpty("orderConf", order)
+                                .member("topic", TopicConfigJson.body(config)),
                 out -> out.println(text(config, attributes)));
-        targets.requireAll();
     }
 
     private static TopicConfig config(Arguments arguments) {

@@ -9,9 +9,7 @@ import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
-import java.util.List;
 import org.apache.commons.cli.OptionGroup;
-import org.apache.commons.cli.Options;
 
 /** Changes the permission of a topic and keeps its other settings. Threads: confined to the main thread. */
 public final class UpdateTopicPerm {
@@ -20,16 +18,13 @@ public final class UpdateTopicPerm {
     public static Command command() {
         OptionGroup where = OptionTexts.brokerOrCluster();
         where.setRequired(false);
-        return new Command(
-                Subject.TOPICS,
-                "updateTopicPerm",
-                "change only the permission of a topic",
-                new Options()
-                        .addOptionGroup(where)
-                        .addOption(OptionTexts.required("t", "topic", "name of the topic"))
-                        .addOption(OptionTexts.required("p", "perm", "2 write, 4 read, 6 both")),
-                List.of("-c DefaultCluster -t orders -p 4"),
-                UpdateTopicPerm::run);
+        return Command.named("updateTopicPerm", Subject.TOPICS)
+                .purpose("change only the permission of a topic")
+                .with(where)
+                .required("t", "topic", "name of the topic")
+                .required("p", "perm", "2 write, 4 read, 6 both")
+                .examples("-c DefaultCluster -t orders -p 4")
+                .runs(UpdateTopicPerm::run);
     }
 
     private static void run(Invocation call) {

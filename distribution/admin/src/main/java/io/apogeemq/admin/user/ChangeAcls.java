@@ -35,43 +35,30 @@ public final class ChangeAcls {
     }
 
     private static Command put(String verb, String purpose) {
-        return new Command(
-                Subject.USERS,
-                verb + "Acl",
-                purpose,
-                forOneSubject()
-                        .addOption(OptionTexts.required("r", "resources", RESOURCES))
-                        .addOption(
-                                OptionTexts.required(
-                                        "a",
-                                        "actions",
-                                        "some of Pub,Sub,Create,Update,Delete,Get,List; or All"))
-                        .addOption(OptionTexts.required("d", "decision", "Allow or Deny"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "i",
-                                        "sourceIp",
-                                        "only from these addresses, like 10.0.0.0/8,::1")),
-                List.of(
-                        "-c DefaultCluster -s User:billing -r Topic:orders,Group:billing -a Sub -d Allow"),
-                call -> put(call, verb));
+        return Command.named(verb + "Acl", Subject.USERS)
+                .purpose(purpose)
+                .with(forOneSubject())
+                .required("r", "resources", RESOURCES)
+                .required("a", "actions", "some of Pub,Sub,Create,Update,Delete,Get,List; or All")
+                .required("d", "decision", "Allow or Deny")
+                .value("i", "sourceIp", "only from these addresses, like 10.0.0.0/8,::1")
+                .examples(
+                        "-c DefaultCluster -s User:billing -r Topic:orders,Group:billing -a Sub -d Allow")
+                .runs(call -> put(call, verb));
     }
 
     public static Command delete() {
-        return new Command(
-                Subject.USERS,
-                "deleteAcl",
-                "delete rules of a user",
-                forOneSubject()
-                        .addOption(
-                                OptionTexts.value(
-                                        "r", "resources", RESOURCES + " (default: all its rules)")),
-                List.of("-c DefaultCluster -s User:billing -r Topic:orders"),
-                ChangeAcls::delete);
+        return Command.named("deleteAcl", Subject.USERS)
+                .purpose("delete rules of a user")
+                .with(forOneSubject())
+                .value("r", "resources", RESOURCES + " (default: all its rules)")
+                .examples("-c DefaultCluster -s User:billing -r Topic:orders")
+                .runs(ChangeAcls::delete);
     }
 
     private static Options forOneSubject() {
-        return UserOptions.onBrokers()
+        return new Options()
+                .addOptionGroup(OptionTexts.brokerOrCluster())
                 .addOption(OptionTexts.required("s", "subject", "the user, like User:billing"))
                 .addOption(
                         OptionTexts.value(

@@ -10,11 +10,9 @@ import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.User;
 import io.apogeemq.common.access.UserType;
 import io.apogeemq.remoting.protocol.user.UserInfo;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import org.apache.commons.cli.Option;
 import org.apache.commons.cli.Options;
 
 /** Creates, updates and deletes users. */
@@ -22,60 +20,44 @@ public final class ChangeUsers {
     private ChangeUsers() {}
 
     public static Command create() {
-        return new Command(
-                Subject.USERS,
-                "createUser",
-                "create a user",
-                forOneUser()
-                        .addOptionGroup(PasswordOptions.group(true))
-                        .addOption(
-                                OptionTexts.value(
-                                        "t",
-                                        "userType",
-                                        "Normal, or Super who may do everything (default: Normal)")),
-                List.of("-c DefaultCluster -u billing --passwordFile billing.secret"),
-                ChangeUsers::create);
+        return Command.named("createUser", Subject.USERS)
+                .purpose("create a user")
+                .with(forOneUser())
+                .with(PasswordOptions.group(true))
+                .value("t", "userType", "Normal, or Super who may do everything (default: Normal)")
+                .examples("-c DefaultCluster -u billing --passwordFile billing.secret")
+                .runs(ChangeUsers::create);
     }
 
     public static Command update() {
-        return new Command(
-                Subject.USERS,
-                "updateUser",
-                "change a user's password, type or status",
-                forOneUser()
-                        .addOptionGroup(PasswordOptions.group(false))
-                        .addOption(OptionTexts.value("t", "userType", "Normal or Super"))
-                        .addOption(OptionTexts.value("s", "userStatus", "enable or disable"))
-                        .addOption(
-                                flag(
-                                        "rotate",
-                                        "keep the present password valid beside the new one"))
-                        .addOption(flag("finishRotation", "end the previous password")),
-                List.of(
+        return Command.named("updateUser", Subject.USERS)
+                .purpose("change a user's password, type or status")
+                .with(forOneUser())
+                .with(PasswordOptions.group(false))
+                .value("t", "userType", "Normal or Super")
+                .value("s", "userStatus", "enable or disable")
+                .flag(null, "rotate", "keep the present password valid beside the new one")
+                .flag(null, "finishRotation", "end the previous password")
+                .examples(
                         "-c DefaultCluster -u billing -s disable",
                         "-c DefaultCluster -u billing --rotate --passwordFile new.secret",
-                        "-c DefaultCluster -u billing --finishRotation"),
-                ChangeUsers::update);
+                        "-c DefaultCluster -u billing --finishRotation")
+                .runs(ChangeUsers::update);
     }
 
     public static Command delete() {
-        return new Command(
-                Subject.USERS,
-                "deleteUser",
-                "delete a user with its rules",
-                forOneUser(),
-                List.of("-c DefaultCluster -u billing"),
-                ChangeUsers::delete);
+        return Command.named("deleteUser", Subject.USERS)
+                .purpose("delete a user with its rules")
+                .with(forOneUser())
+                .examples("-c DefaultCluster -u billing")
+                .runs(ChangeUsers::delete);
     }
 
     private static Options forOneUser() {
-        return UserOptions.onBrokers()
+        return new Options()
+                .addOptionGroup(OptionTexts.brokerOrCluster())
                 .addOption(
                         OptionTexts.required("u", "username", "name of the user, its access key"));
-    }
-
-    private static Option flag(String name, String meaning) {
-        return Option.builder().longOpt(name).desc(meaning).get();
     }
 
     private static void create(Invocation call) {

@@ -24,31 +24,21 @@ public final class CopyUsers {
     private CopyUsers() {}
 
     public static Command users() {
-        return new Command(
-                Subject.USERS,
-                "copyUser",
-                "copy users with their passwords to another broker",
-                betweenBrokers()
-                        .addOption(
-                                OptionTexts.value(
-                                        "u", "usernames", "like billing,shop (default: all)")),
-                List.of(EXAMPLE),
-                CopyUsers::copyUsers);
+        return Command.named("copyUser", Subject.USERS)
+                .purpose("copy users with their passwords to another broker")
+                .with(betweenBrokers())
+                .value("u", "usernames", "like billing,shop (default: all)")
+                .examples(EXAMPLE)
+                .runs(CopyUsers::copyUsers);
     }
 
     public static Command acls() {
-        return new Command(
-                Subject.USERS,
-                "copyAcl",
-                "copy the rules of users to another broker",
-                betweenBrokers()
-                        .addOption(
-                                OptionTexts.value(
-                                        "s",
-                                        "subjects",
-                                        "like User:billing,User:shop (default: all)")),
-                List.of(EXAMPLE),
-                CopyUsers::copyAcls);
+        return Command.named("copyAcl", Subject.USERS)
+                .purpose("copy the rules of users to another broker")
+                .with(betweenBrokers())
+                .value("s", "subjects", "like User:billing,User:shop (default: all)")
+                .examples(EXAMPLE)
+                .runs(CopyUsers::copyAcls);
     }
 
     private static Options betweenBrokers() {
@@ -128,13 +118,8 @@ public final class CopyUsers {
                 failed.put(name, e.getMessage());
             }
         }
-        call.answer(
-                json ->
-                        json.beginObject()
-                                .strings("copied", copied)
-                                .texts("failed", failed)
-                                .endObject(),
-                out -> {});
+        call.answerMembers(
+                json -> json.strings("copied", copied).texts("failed", failed), out -> {});
         if (!failed.isEmpty()) {
             throw new CommandFailed(
                     "not copied: "

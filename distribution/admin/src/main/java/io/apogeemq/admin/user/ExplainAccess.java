@@ -12,7 +12,6 @@ import io.apogeemq.common.access.Resource;
 import io.apogeemq.remoting.protocol.user.AccessExplanation;
 import java.io.PrintStream;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /** Asks brokers whether a user may do something, and which rule decides. */
@@ -22,29 +21,18 @@ public final class ExplainAccess {
     private ExplainAccess() {}
 
     public static Command command() {
-        return new Command(
-                Subject.USERS,
-                "explainAccess",
-                "say whether a user may do something, and which rule decides",
-                UserOptions.onBrokers()
-                        .addOption(OptionTexts.required("u", "username", "name of the user"))
-                        .addOption(
-                                OptionTexts.required(
-                                        "a",
-                                        "action",
-                                        "Pub, Sub, Create, Update, Delete, Get or List"))
-                        .addOption(
-                                OptionTexts.required(
-                                        "r",
-                                        "resource",
-                                        "like Topic:orders, Group:billing or Cluster:DefaultCluster"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "i",
-                                        "sourceIp",
-                                        "the client's address (default: this machine's)")),
-                List.of("-c DefaultCluster -u billing -a Sub -r Topic:orders -i 10.0.0.7"),
-                ExplainAccess::run);
+        return Command.named("explainAccess", Subject.USERS)
+                .purpose("say whether a user may do something, and which rule decides")
+                .with(OptionTexts.brokerOrCluster())
+                .required("u", "username", "name of the user")
+                .required("a", "action", "Pub, Sub, Create, Update, Delete, Get or List")
+                .required(
+                        "r",
+                        "resource",
+                        "like Topic:orders, Group:billing or Cluster:DefaultCluster")
+                .value("i", "sourceIp", "the client's address (default: this machine's)")
+                .examples("-c DefaultCluster -u billing -a Sub -r Topic:orders -i 10.0.0.7")
+                .runs(ExplainAccess::run);
     }
 
     private static void run(Invocation call) {
@@ -65,15 +53,12 @@ public final class ExplainAccess {
                         answers.put(
                                 it,
                                 call.admin().users().explain(it, name, action, resource, from)));
-        call.answer(
-                json ->
-                        targets.writeDone(json.beginObject())
-                                .objectsByName("explanations", answers)
-                                .endObject(),
+        targets.finish(
+                call,
+                json -> json.objectsByName("explanations", answers),
                 out ->
                         answers.forEach(
                                 (broker, answer) -> print(out, broker, name, action, answer)));
-        targets.requireAll();
         if (!answers.values().stream().allMatch(AccessExplanation::isAllowed)) {
             call.exitWith(DENIED);
         }

@@ -26,59 +26,40 @@ public final class ShowUsers {
     private ShowUsers() {}
 
     public static Command getUser() {
-        return new Command(
-                Subject.USERS,
-                "getUser",
-                "show a user",
-                UserOptions.onBrokers()
-                        .addOption(
-                                OptionTexts.value(
-                                        "u", "username", "name of the user (default: all)")),
-                List.of("-c DefaultCluster -u billing"),
-                ShowUsers::getUser);
+        return Command.named("getUser", Subject.USERS)
+                .purpose("show a user")
+                .with(OptionTexts.brokerOrCluster())
+                .value("u", "username", "name of the user (default: all)")
+                .examples("-c DefaultCluster -u billing")
+                .runs(ShowUsers::getUser);
     }
 
     public static Command listUser() {
-        return new Command(
-                Subject.USERS,
-                "listUser",
-                "list the users",
-                UserOptions.onBrokers()
-                        .addOption(
-                                OptionTexts.value("f", "filter", "only names that contain this")),
-                List.of("-c DefaultCluster"),
-                ShowUsers::listUser);
+        return Command.named("listUser", Subject.USERS)
+                .purpose("list the users")
+                .with(OptionTexts.brokerOrCluster())
+                .value("f", "filter", "only names that contain this")
+                .examples("-c DefaultCluster")
+                .runs(ShowUsers::listUser);
     }
 
     public static Command getAcl() {
-        return new Command(
-                Subject.USERS,
-                "getAcl",
-                "show the rules of a user",
-                UserOptions.onBrokers()
-                        .addOption(
-                                OptionTexts.value(
-                                        "s",
-                                        "subject",
-                                        "the user, like User:billing (default: all)")),
-                List.of("-c DefaultCluster -s User:billing"),
-                ShowUsers::getAcl);
+        return Command.named("getAcl", Subject.USERS)
+                .purpose("show the rules of a user")
+                .with(OptionTexts.brokerOrCluster())
+                .value("s", "subject", "the user, like User:billing (default: all)")
+                .examples("-c DefaultCluster -s User:billing")
+                .runs(ShowUsers::getAcl);
     }
 
     public static Command listAcl() {
-        return new Command(
-                Subject.USERS,
-                "listAcl",
-                "list the rules of all users",
-                UserOptions.onBrokers()
-                        .addOption(
-                                OptionTexts.value(
-                                        "s", "subject", "only subjects that contain this"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "r", "resource", "only resources that contain this")),
-                List.of("-c DefaultCluster -r Topic:orders"),
-                ShowUsers::listAcl);
+        return Command.named("listAcl", Subject.USERS)
+                .purpose("list the rules of all users")
+                .with(OptionTexts.brokerOrCluster())
+                .value("s", "subject", "only subjects that contain this")
+                .value("r", "resource", "only resources that contain this")
+                .examples("-c DefaultCluster -r Topic:orders")
+                .runs(ShowUsers::listAcl);
     }
 
     private static void getUser(Invocation call) {

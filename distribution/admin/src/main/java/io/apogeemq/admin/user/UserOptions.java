@@ -1,7 +1,6 @@
 package io.apogeemq.admin.user;
 
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.common.error.MqException;
@@ -10,15 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.apache.commons.cli.Options;
 
 /** What the commands about users share. */
 final class UserOptions {
     private UserOptions() {}
-
-    static Options onBrokers() {
-        return new Options().addOptionGroup(OptionTexts.brokerOrCluster());
-    }
 
     /** Parses an option here, so that a mistake is reported before any broker is changed. */
     static <T> T required(Invocation call, String option, Function<String, T> parser) {

@@ -5,7 +5,6 @@ import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.CommandList;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.bench.BenchOptions.Load;
@@ -18,7 +17,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import org.apache.commons.cli.Options;
 
 /** Puts load on a broker and measures its performance. Threads: confined to the main thread. */
 public final class BenchCommand implements CommandList {
@@ -42,83 +40,55 @@ public final class BenchCommand implements CommandList {
     }
 
     public static Command command() {
-        return new Command(
-                Subject.MEASURING,
-                "bench",
-                "put load on a broker and measure rate, latency and the broker's CPU time",
-                options(),
-                List.of(
+        return Command.named("bench", Subject.MEASURING)
+                .purpose("put load on a broker and measure rate, latency and the broker's CPU time")
+                .value(
+                        "l",
+                        "load",
+                        "produce, batch, sync, drain, e2e, delayed, timed, burst, transaction,"
+                                + " topics: creates topics one after the other, or disk: fsyncs without a broker (default produce)")
+                .value("via", "raw: pre-encoded frames; client: the client library (default raw)")
+                .value("t", "topic", "topic, created if missing (default Bench)")
+                .value(
+                        "topics",
+                        "produce, batch, sync, topics: use this many new topics, and delete"
+                                + " them at the end (default 1; topics 2500)")
+                .flag(null, "keepTopics", "do not delete these topics")
+                .value("q", "queues", "queues of each topic (default 4)")
+                .value("s", "size", "body size in bytes (default 128)")
+                .value("c", "connections", "connections (default 4; sync and e2e 1)")
+                .value(
+                        "w",
+                        "window",
+                        "requests in flight per connection (default 64; sync 1; produce via"
+                                + " client: messages, 1024)")
+                .value("b", "batch", "messages per batch or pull (default 32)")
+                .value(
+                        "r",
+                        "rate",
+                        "total requests per second (default: no limit; e2e 1000; timed and"
+                                + " burst: messages due in each second, 10000)")
+                .value(
+                        "seconds",
+                        "measured time, or time limit of drain, delayed and topics (default 10; for"
+                                + " these 120)")
+                .value("warmUp", "seconds of warm-up with the same load (default 3)")
+                .flag(
+                        null,
+                        "untilCompiled",
+                        "end the warm-up early, when the JIT compilers of the broker and of this command have gone quiet; needs a broker on this machine")
+                .value("messages", "drain, delayed: messages to send (default 1000000)")
+                .value("dir", "disk: directory on the disk to measure (default .)")
+                .value(
+                        "pid",
+                        "process id of the broker (default: the process that listens on its port)")
+                .value("json", "also write the result as JSON to this file")
+                .examples(
                         "--load produce --seconds 20",
                         "--load e2e --rate 1000 --output json",
                         "--load produce --topics 2500 --queues 8",
-                        "--load sync --via client"),
-                BenchCommand::run);
-    }
-
-    private static Options options() {
-        return new Options()
-                .addOption(
-                        OptionTexts.value(
-                                "l",
-                                "load",
-                                "produce, batch, sync, drain, e2e, delayed, timed, burst, transaction,"
-                                        + " topics: creates topics one after the other, or disk: fsyncs without a broker (default produce)"))
-                .addOption(
-                        OptionTexts.value(
-                                "via",
-                                "raw: pre-encoded frames; client: the client library (default raw)"))
-                .addOption(
-                        OptionTexts.value(
-                                "t", "topic", "topic, created if missing (default Bench)"))
-                .addOption(
-                        OptionTexts.value(
-                                "topics",
-                                "produce, batch, sync, topics: use this many new topics, and delete"
-                                        + " them at the end (default 1; topics 2500)"))
-                .addOption(OptionTexts.flag(null, "keepTopics", "do not delete these topics"))
-                .addOption(OptionTexts.value("q", "queues", "queues of each topic (default 4)"))
-                .addOption(OptionTexts.value("s", "size", "body size in bytes (default 128)"))
-                .addOption(
-                        OptionTexts.value(
-                                "c", "connections", "connections (default 4; sync and e2e 1)"))
-                .addOption(
-                        OptionTexts.value(
-                                "w",
-                                "window",
-                                "requests in flight per connection (default 64; sync 1; produce via"
-                                        + " client: messages, 1024)"))
-                .addOption(
-                        OptionTexts.value("b", "batch", "messages per batch or pull (default 32)"))
-                .addOption(
-                        OptionTexts.value(
-                                "r",
-                                "rate",
-                                "total requests per second (default: no limit; e2e 1000; timed and"
-                                        + " burst: messages due in each second, 10000)"))
-                .addOption(
-                        OptionTexts.value(
-                                "seconds",
-                                "measured time, or time limit of drain, delayed and topics (default 10; for"
-                                        + " these 120)"))
-                .addOption(
-                        OptionTexts.value(
-                                "warmUp", "seconds of warm-up with the same load (default 3)"))
-                .addOption(
-                        OptionTexts.flag(
-                                null,
-                                "untilCompiled",
-                                "end the warm-up early, when the JIT compilers of the broker and of this command have gone quiet; needs a broker on this machine"))
-                .addOption(
-                        OptionTexts.value(
-                                "messages", "drain, delayed: messages to send (default 1000000)"))
-                .addOption(
-                        OptionTexts.value(
-                                "dir", "disk: directory on the disk to measure (default .)"))
-                .addOption(
-                        OptionTexts.value(
-                                "pid",
-                                "process id of the broker (default: the process that listens on its port)"))
-                .addOption(OptionTexts.value("json", "also write the result as JSON to this file"));
+                        "--load sync --via client")
+                .runs(BenchCommand::run);
     }
 
     private static void run(Invocation call) {

@@ -2,7 +2,6 @@ package io.apogeemq.console.group;
 
 import io.apogeemq.admin.explain.ConsumerExplainer;
 import io.apogeemq.admin.finding.Diagnosis;
-import io.apogeemq.admin.output.VersionText;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.GroupRetryPolicy;
@@ -17,6 +16,7 @@ import io.apogeemq.console.frame.Paging;
 import io.apogeemq.console.frame.Site;
 import io.apogeemq.console.roster.Answers;
 import io.apogeemq.console.roster.Roster;
+import io.apogeemq.remoting.command.ReleaseName;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.protocol.group.ConsumerConnection;
 import io.apogeemq.remoting.protocol.lag.GroupSummary;
@@ -213,7 +213,7 @@ public final class GroupPages {
                                                 it.clientId(),
                                                 it.clientAddr(),
                                                 it.language(),
-                                                VersionText.of(it.version())))
+                                                ReleaseName.of(it.version())))
                         .sorted(Comparator.comparing(Member::clientId))
                         .toList(),
                 fullest.stream()

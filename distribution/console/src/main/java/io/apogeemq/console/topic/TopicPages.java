@@ -1,6 +1,5 @@
 package io.apogeemq.console.topic;
 
-import io.apogeemq.admin.output.VersionText;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.QueuePermission;
@@ -14,6 +13,7 @@ import io.apogeemq.console.frame.Site;
 import io.apogeemq.console.group.GroupDirectory;
 import io.apogeemq.console.roster.Answers;
 import io.apogeemq.console.roster.Roster;
+import io.apogeemq.remoting.command.ReleaseName;
 import io.apogeemq.remoting.protocol.lag.GroupSummary;
 import io.apogeemq.remoting.protocol.lag.Lag;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
@@ -234,7 +234,7 @@ public final class TopicPages {
                                     client.clientId(),
                                     client.remoteAddress().replaceFirst("^/", ""),
                                     client.language(),
-                                    VersionText.of(client.version())));
+                                    ReleaseName.of(client.version())));
                 }
             }
         }
