@@ -7,6 +7,7 @@ import io.apogeemq.client.error.ClientException;
 import io.apogeemq.client.error.TimedOutException;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +27,8 @@ import java.util.function.Supplier;
 final class AdminCalls {
     /** Exceeds the timeout of the call itself, which normally applies first. */
     private static final long SLACK_MILLIS = 2_000;
+
+    private static final byte[] NO_BODY = {};
 
     private final ClientConnections connections;
     private final Duration timeout;
@@ -64,17 +67,32 @@ final class AdminCalls {
      * @throws BrokerRefusedException if the server refuses
      * @throws ServerUnreachableException if there is no response
      */
-    Answer ask(String what, String address, RemotingCommand request) {
+    Answer ask(String what, String address, int code, CommandHeader header, byte[] body) {
+        var request = RemotingCommand.request(code, header, body);
         return accepted(what, address, answer(what, address, request));
+    }
+
+    Answer ask(String what, String address, int code, CommandHeader header) {
+        return ask(what, address, code, header, NO_BODY);
+    }
+
+    /** For a request that has only a body. */
+    Answer ask(String what, String address, int code, byte[] body) {
+        return ask(what, address, code, CommandHeader.EMPTY, body);
+    }
+
+    /** For a request that has only its code. */
+    Answer ask(String what, String address, int code) {
+        return ask(what, address, code, CommandHeader.EMPTY);
     }
 
     /**
      * Like {@link #ask}; empty if the requested object doesn't exist. Older requests have no
      * response code for that, only a text.
      */
-    Optional<Answer> find(String what, String address, RemotingCommand request) {
+    Optional<Answer> find(String what, String address, int code, CommandHeader header) {
         try {
-            return Optional.of(ask(what, address, request));
+            return Optional.of(ask(what, address, code, header));
         } catch (BrokerRefusedException e) {
             if (e.code() != ResponseCode.NO_PERMISSION && e.getMessage().contains("not exist")) {
                 return Optional.empty();
@@ -96,25 +114,18 @@ final class AdminCalls {
     }
 
     /** Asks one NameServer after another until one responds successfully. */
-    Answer askNameServers(String what, Supplier<RemotingCommand> request) {
-        return accepted(what, nameServers(), answerOfNameServers(what, request));
-    }
-
-    /**
-     * Like {@link #askNameServers}, but also returns refusals. The caller releases the detached
-     * response.
-     */
-    RemotingCommand answerOfNameServers(String what, Supplier<RemotingCommand> request) {
-        return await(what, nameServers(), requireNameServers().call(request));
+    Answer askNameServers(String what, int code, CommandHeader header) {
+        var response = requireNameServers().call(() -> RemotingCommand.request(code, header));
+        return accepted(what, nameServers(), await(what, nameServers(), response));
     }
 
     /** Sends a request to every NameServer; tries all before throwing the first error. */
-    void tellNameServers(String what, Supplier<RemotingCommand> request) {
+    void tellNameServers(String what, int code, CommandHeader header) {
         List<String> addresses = nameServerList();
         ClientException first = null;
         for (String address : addresses) {
             try {
-                ask(what, address, request.get());
+                ask(what, address, code, header);
             } catch (ClientException e) {
                 if (first == null) {
                     first = e;
@@ -125,6 +136,18 @@ final class AdminCalls {
         }
         if (first != null) {
             throw first;
+        }
+    }
+
+    /** The result of a call; empty if the server refuses it with {@code code}. */
+    static <T> Optional<T> unless(int code, Supplier<T> call) {
+        try {
+            return Optional.of(call.get());
+        } catch (BrokerRefusedException e) {
+            if (e.code() == code) {
+                return Optional.empty();
+            }
+            throw e;
         }
     }
 

@@ -5,7 +5,6 @@ import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.lag.CloneGroupOffsetRequestHeader;
@@ -94,12 +93,12 @@ public final class Backlog {
             while (true) {
                 String after = all.isEmpty() ? "" : all.get(all.size() - 1).group();
                 var page =
-                        GroupSummaries.fromJson(
-                                ask(
+                        calls.ask(
                                         "the list of groups",
                                         brokerAddress,
                                         RequestCode.LIST_GROUP_SUMMARIES,
-                                        new GetLagRequestHeader("", "", after, "")));
+                                        new GetLagRequestHeader("", "", after, ""))
+                                .as(GroupSummaries::fromJson);
                 all.addAll(page.groups());
                 if (page.isComplete() || page.groups().isEmpty()) {
                     return Optional.of(List.copyOf(all));
@@ -136,8 +135,8 @@ public final class Backlog {
         List<LagReport> pages = new ArrayList<>();
         for (GetLagRequestHeader next = first; ; ) {
             var page =
-                    LagReport.fromJson(
-                            ask("the lag of " + what, address, RequestCode.GET_LAG, next));
+                    calls.ask("the lag of " + what, address, RequestCode.GET_LAG, next)
+                            .as(LagReport::fromJson);
             pages.add(page);
             if (page.isComplete() || page.topics().isEmpty()) {
                 return pages;
@@ -196,7 +195,9 @@ public final class Backlog {
     /** Resets the offsets of a group on one broker; connected members continue from there. */
     public List<OffsetMove> reset(String brokerAddress, ResetOffsetRequestHeader target) {
         String what = "the reset of group '" + target.group() + "'";
-        return moves(ask(what, brokerAddress, RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, target));
+        return moves(
+                calls.ask(what, brokerAddress, RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, target)
+                        .body());
     }
 
     /** What {@link #reset} would do now. */
@@ -212,7 +213,7 @@ public final class Backlog {
     public Optional<List<OffsetMove>> cloneOffsets(
             String brokerAddress, CloneGroupOffsetRequestHeader clone) {
         String what = "the copy of offsets to group '" + clone.destGroup() + "'";
-        byte[] body = ask(what, brokerAddress, RequestCode.CLONE_GROUP_OFFSET, clone);
+        byte[] body = calls.ask(what, brokerAddress, RequestCode.CLONE_GROUP_OFFSET, clone).body();
         return body.length == 0 ? Optional.empty() : Optional.of(moves(body));
     }
 
@@ -225,7 +226,7 @@ public final class Backlog {
     private List<OffsetMove> preview(String group, String address, int code, CommandHeader header) {
         String what = "the preview for group '" + group + "'";
         try {
-            return moves(ask(what, address, code, header));
+            return moves(calls.ask(what, address, code, header).body());
         } catch (BrokerRefusedException e) {
             if (e.isUnsupported()) {
                 throw new BrokerRefusedException(
@@ -240,9 +241,5 @@ public final class Backlog {
 
     private static List<OffsetMove> moves(byte[] body) {
         return OffsetMoves.fromJson(body).moves();
-    }
-
-    private byte[] ask(String what, String address, int code, CommandHeader header) {
-        return calls.ask(what, address, RemotingCommand.request(code, header)).body();
     }
 }

@@ -6,7 +6,6 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.ConsumeQueueEntries;
 import io.apogeemq.remoting.protocol.admin.QueryConsumeQueueRequestHeader;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupList;
@@ -84,9 +83,8 @@ public final class BrokerContents {
                 String after = all.isEmpty() ? "" : all.get(all.size() - 1).topic();
                 var header = new GetLagRequestHeader("", "", "", after);
                 var page =
-                        TopicSummaries.fromJson(
-                                ask("list of topics", RequestCode.LIST_TOPIC_SUMMARIES, header)
-                                        .body());
+                        ask("list of topics", RequestCode.LIST_TOPIC_SUMMARIES, header)
+                                .as(TopicSummaries::fromJson);
                 all.addAll(page.topics());
                 if (page.isComplete() || page.topics().isEmpty()) {
                     return List.copyOf(all);
@@ -118,10 +116,8 @@ public final class BrokerContents {
         calls.ask(
                 "creation of groups",
                 address,
-                RemotingCommand.request(
-                        RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST,
-                        CommandHeader.EMPTY,
-                        new SubscriptionGroupList(groups).toJson()));
+                RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST,
+                new SubscriptionGroupList(groups).toJson());
     }
 
     /**
@@ -133,10 +129,8 @@ public final class BrokerContents {
         calls.ask(
                 "creation of topics",
                 address,
-                RemotingCommand.request(
-                        RequestCode.UPDATE_AND_CREATE_TOPIC_LIST,
-                        CommandHeader.EMPTY,
-                        new TopicConfigList(topics).toJson()));
+                RequestCode.UPDATE_AND_CREATE_TOPIC_LIST,
+                new TopicConfigList(topics).toJson());
     }
 
     /** Committed offsets by {@code topic@group} and queue id. */
@@ -196,12 +190,11 @@ public final class BrokerContents {
 
     /** Entries of a ConsumeQueue. */
     public ConsumeQueueEntries entries(QueryConsumeQueueRequestHeader range) {
-        return ConsumeQueueEntries.fromJson(
-                ask(
-                                "entries of a queue of '" + range.topic() + "'",
-                                RequestCode.QUERY_CONSUME_QUEUE,
-                                range)
-                        .body());
+        return ask(
+                        "entries of a queue of '" + range.topic() + "'",
+                        RequestCode.QUERY_CONSUME_QUEUE,
+                        range)
+                .as(ConsumeQueueEntries::fromJson);
     }
 
     /** The bytes of the record that starts at an offset of the log. */
@@ -218,9 +211,6 @@ public final class BrokerContents {
     }
 
     private Answer ask(String subject, int code, CommandHeader header) {
-        return calls.ask(
-                "the " + subject + " of broker '" + address + "'",
-                address,
-                RemotingCommand.request(code, header));
+        return calls.ask("the " + subject + " of broker '" + address + "'", address, code, header);
     }
 }

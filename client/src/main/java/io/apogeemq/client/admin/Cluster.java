@@ -2,7 +2,6 @@ package io.apogeemq.client.admin;
 
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.BrokerStatsData;
 import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
 import io.apogeemq.remoting.protocol.admin.GetConsumerRunningInfoRequestHeader;
@@ -39,14 +38,11 @@ public final class Cluster {
 
     /** All clusters and brokers known to one NameServer. */
     public ClusterInfo info() {
-        return ClusterInfo.fromJson(
-                calls.askNameServers(
-                                "the list of brokers",
-                                () ->
-                                        RemotingCommand.request(
-                                                RequestCode.GET_BROKER_CLUSTER_INFO,
-                                                CommandHeader.EMPTY))
-                        .body());
+        return calls.askNameServers(
+                        "the list of brokers",
+                        RequestCode.GET_BROKER_CLUSTER_INFO,
+                        CommandHeader.EMPTY)
+                .as(ClusterInfo::fromJson);
     }
 
     /** All brokers, sorted by cluster, name and id. */
@@ -164,10 +160,8 @@ public final class Cluster {
         return calls.ask(
                         "the change of settings of broker '" + brokerAddress + "'",
                         brokerAddress,
-                        RemotingCommand.request(
-                                RequestCode.UPDATE_BROKER_CONFIG,
-                                CommandHeader.EMPTY,
-                                PropertiesText.write(changes)))
+                        RequestCode.UPDATE_BROKER_CONFIG,
+                        PropertiesText.write(changes))
                 .remark();
     }
 
@@ -178,9 +172,8 @@ public final class Cluster {
         return calls.find(
                         "statistic " + name + " of '" + key + "'",
                         brokerAddress,
-                        RemotingCommand.request(
-                                RequestCode.VIEW_BROKER_STATS_DATA,
-                                new ViewBrokerStatsDataRequestHeader(name, key)))
+                        RequestCode.VIEW_BROKER_STATS_DATA,
+                        new ViewBrokerStatsDataRequestHeader(name, key))
                 .map(answer -> BrokerStatsData.fromJson(answer.body()));
     }
 
@@ -192,7 +185,7 @@ public final class Cluster {
         calls.ask(
                 "deletion of expired log files of broker '" + brokerAddress + "'",
                 brokerAddress,
-                RemotingCommand.request(RequestCode.DELETE_EXPIRED_COMMITLOG, CommandHeader.EMPTY));
+                RequestCode.DELETE_EXPIRED_COMMITLOG);
     }
 
     /** Makes a broker delete queue files without messages. Doesn't wait for completion. */
@@ -200,8 +193,7 @@ public final class Cluster {
         calls.ask(
                 "deletion of queue files without messages of broker '" + brokerAddress + "'",
                 brokerAddress,
-                RemotingCommand.request(
-                        RequestCode.CLEAN_EXPIRED_CONSUMEQUEUE, CommandHeader.EMPTY));
+                RequestCode.CLEAN_EXPIRED_CONSUMEQUEUE);
     }
 
     /**
@@ -213,8 +205,7 @@ public final class Cluster {
         return calls.ask(
                         "deletion of queues without a topic of broker '" + brokerAddress + "'",
                         brokerAddress,
-                        RemotingCommand.request(
-                                RequestCode.CLEAN_UNUSED_TOPIC, CommandHeader.EMPTY))
+                        RequestCode.CLEAN_UNUSED_TOPIC)
                 .remark();
     }
 
@@ -233,15 +224,12 @@ public final class Cluster {
      */
     public ConsumerRunningInfo consumerState(
             String brokerAddress, String group, String clientId, boolean withStacks) {
-        return ConsumerRunningInfo.fromJson(
-                calls.ask(
-                                "the state of client '" + clientId + "'",
-                                brokerAddress,
-                                RemotingCommand.request(
-                                        RequestCode.GET_CONSUMER_RUNNING_INFO,
-                                        new GetConsumerRunningInfoRequestHeader(
-                                                group, clientId, withStacks)))
-                        .body());
+        return calls.ask(
+                        "the state of client '" + clientId + "'",
+                        brokerAddress,
+                        RequestCode.GET_CONSUMER_RUNNING_INFO,
+                        new GetConsumerRunningInfoRequestHeader(group, clientId, withStacks))
+                .as(ConsumerRunningInfo::fromJson);
     }
 
     /**
@@ -271,19 +259,19 @@ public final class Cluster {
     }
 
     private VerifyStoreStatus storeVerify(String brokerAddress, VerifyStoreRequestHeader header) {
-        return VerifyStoreStatus.fromJson(
-                calls.ask(
-                                "the verification of the store of broker '" + brokerAddress + "'",
-                                brokerAddress,
-                                RemotingCommand.request(RequestCode.VERIFY_STORE, header))
-                        .body());
+        return calls.ask(
+                        "the verification of the store of broker '" + brokerAddress + "'",
+                        brokerAddress,
+                        RequestCode.VERIFY_STORE,
+                        header)
+                .as(VerifyStoreStatus::fromJson);
     }
 
     private byte[] read(String subject, String brokerAddress, int requestCode) {
         return calls.ask(
                         "the " + subject + " of broker '" + brokerAddress + "'",
                         brokerAddress,
-                        RemotingCommand.request(requestCode, CommandHeader.EMPTY))
+                        requestCode)
                 .body();
     }
 

@@ -2,7 +2,6 @@ package io.apogeemq.client.admin;
 
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.PropertiesText;
 import io.apogeemq.remoting.protocol.controller.CleanBrokerDataRequestHeader;
@@ -30,20 +29,17 @@ public final class Controllers {
 
     /** The masters and members of broker groups. Unknown names are left out. */
     public SyncStateData groups(String controller, List<String> brokerNames) {
-        return SyncStateData.fromJson(
-                calls.ask(
-                                "the in-sync sets of " + brokerNames,
-                                leader(controller),
-                                RemotingCommand.request(
-                                        RequestCode.CONTROLLER_GET_SYNC_STATE_DATA,
-                                        CommandHeader.EMPTY,
-                                        WireJson.bytes(
-                                                out -> {
-                                                    out.beginArray();
-                                                    brokerNames.forEach(out::value);
-                                                    out.endArray();
-                                                })))
-                        .body());
+        return calls.ask(
+                        "the in-sync sets of " + brokerNames,
+                        leader(controller),
+                        RequestCode.CONTROLLER_GET_SYNC_STATE_DATA,
+                        WireJson.bytes(
+                                out -> {
+                                    out.beginArray();
+                                    brokerNames.forEach(out::value);
+                                    out.endArray();
+                                }))
+                .as(SyncStateData::fromJson);
     }
 
     /** Makes a member the master of its broker group. */
@@ -53,10 +49,9 @@ public final class Controllers {
                 calls.ask(
                                 "the election of broker '" + brokerName + "' " + brokerId,
                                 leader(controller),
-                                RemotingCommand.request(
-                                        RequestCode.CONTROLLER_ELECT_MASTER,
-                                        new ElectMasterRequestHeader(
-                                                clusterName, brokerName, brokerId, true)))
+                                RequestCode.CONTROLLER_ELECT_MASTER,
+                                new ElectMasterRequestHeader(
+                                        clusterName, brokerName, brokerId, true))
                         .fields());
     }
 
@@ -76,21 +71,17 @@ public final class Controllers {
         calls.ask(
                 "the removal of broker '" + brokerName + "' " + ids,
                 leader(controller),
-                RemotingCommand.request(
-                        RequestCode.CLEAN_BROKER_DATA,
-                        new CleanBrokerDataRequestHeader(
-                                clusterName, brokerName, ids, evenIfAlive)));
+                RequestCode.CLEAN_BROKER_DATA,
+                new CleanBrokerDataRequestHeader(clusterName, brokerName, ids, evenIfAlive));
     }
 
     /** The effective settings of this one controller. */
     public SortedMap<String, String> config(String controller) {
-        return PropertiesText.read(
-                calls.ask(
-                                "the settings of controller '" + controller + "'",
-                                controller,
-                                RemotingCommand.request(
-                                        RequestCode.GET_CONTROLLER_CONFIG, CommandHeader.EMPTY))
-                        .body());
+        return calls.ask(
+                        "the settings of controller '" + controller + "'",
+                        controller,
+                        RequestCode.GET_CONTROLLER_CONFIG)
+                .as(PropertiesText::read);
     }
 
     /**
@@ -102,10 +93,8 @@ public final class Controllers {
         return calls.ask(
                         "the change of settings of controller '" + controller + "'",
                         controller,
-                        RemotingCommand.request(
-                                RequestCode.UPDATE_CONTROLLER_CONFIG,
-                                CommandHeader.EMPTY,
-                                PropertiesText.write(changes)))
+                        RequestCode.UPDATE_CONTROLLER_CONFIG,
+                        PropertiesText.write(changes))
                 .remark();
     }
 
@@ -139,7 +128,7 @@ public final class Controllers {
     private ControllerMetadataResponseHeader ask(
             String what, String controller, int code, CommandHeader header) {
         return ControllerMetadataResponseHeader.read(
-                calls.ask(what, controller, RemotingCommand.request(code, header)).fields());
+                calls.ask(what, controller, code, header).fields());
     }
 
     private String leader(String controller) {

@@ -2,7 +2,6 @@ package io.apogeemq.client.admin;
 
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.copyjob.CopyHold;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader;
@@ -29,9 +28,11 @@ public final class CopyJobs {
     /** The estimated size of the copies, as far as the source has their originals now. */
     public long estimatedBytes(String sourceAddress, CopyOrder order) {
         var header = new CopyJobRequestHeader(CopyJobRequestHeader.SIZE, order.name());
-        var request = RemotingCommand.request(RequestCode.COPY_JOB, header, order.toJson());
         String what = "the size of topic '" + order.sourceTopic() + "'";
-        return CopySizeHeader.read(calls.ask(what, sourceAddress, request).fields()).bytes();
+        return CopySizeHeader.read(
+                        calls.ask(what, sourceAddress, RequestCode.COPY_JOB, header, order.toJson())
+                                .fields())
+                .bytes();
     }
 
     /** Refused unless the broker could start this job, and has room for so many bytes. Changes nothing. */
@@ -41,8 +42,12 @@ public final class CopyJobs {
                     new CopyJobRequestHeader(CopyJobRequestHeader.CHECK, order.name()).write(out);
                     new CopySizeHeader(bytes).write(out);
                 };
-        var request = RemotingCommand.request(RequestCode.COPY_JOB, header, order.toJson());
-        calls.ask("a copy of topic '" + order.sourceTopic() + "'", masterAddress, request);
+        calls.ask(
+                "a copy of topic '" + order.sourceTopic() + "'",
+                masterAddress,
+                RequestCode.COPY_JOB,
+                header,
+                order.toJson());
     }
 
     /**
@@ -51,8 +56,7 @@ public final class CopyJobs {
      */
     public CopyStatus start(String masterAddress, CopyOrder order) {
         var header = new CopyJobRequestHeader(CopyJobRequestHeader.START, order.name());
-        var request = RemotingCommand.request(RequestCode.COPY_JOB, header, order.toJson());
-        return ask(masterAddress, order.name(), request).jobs().get(0);
+        return ask(masterAddress, order.name(), header, order.toJson()).jobs().get(0);
     }
 
     /** Empty if the broker has no such job. */
@@ -87,7 +91,7 @@ public final class CopyJobs {
                     new CopyJobRequestHeader(CopyJobRequestHeader.FORGET, name).write(out);
                     out.put(CopyJobRequestHeader.KEEPS_NAME, true);
                 };
-        ask(masterAddress, name, RemotingCommand.request(RequestCode.COPY_JOB, header));
+        ask(masterAddress, name, header, new byte[0]);
     }
 
     /** What a broker keeps for the jobs of other brokers. */
@@ -102,21 +106,21 @@ public final class CopyJobs {
 
     /** Hands the backlog of a group on one broker to a job, or continues that job, also after a stop. */
     public CopyStatus divert(String masterAddress, DivertOrder order) {
-        var request =
-                RemotingCommand.request(
-                        RequestCode.DIVERT_BACKLOG, CommandHeader.EMPTY, order.toJson());
         String what =
                 "the divert of group '" + order.group() + "' from topic '" + order.topic() + "'";
-        return CopyJobList.fromJson(calls.ask(what, masterAddress, request).body()).jobs().get(0);
+        return calls.ask(what, masterAddress, RequestCode.DIVERT_BACKLOG, order.toJson())
+                .as(CopyJobList::fromJson)
+                .jobs()
+                .get(0);
     }
 
     private CopyJobList act(String address, String action, String name) {
-        var header = new CopyJobRequestHeader(action, name);
-        return ask(address, name, RemotingCommand.request(RequestCode.COPY_JOB, header));
+        return ask(address, name, new CopyJobRequestHeader(action, name), new byte[0]);
     }
 
-    private CopyJobList ask(String address, String name, RemotingCommand request) {
+    private CopyJobList ask(String address, String name, CommandHeader header, byte[] order) {
         String what = name.isEmpty() ? "the list of copy jobs" : "copy job '" + name + "'";
-        return CopyJobList.fromJson(calls.ask(what, address, request).body());
+        return calls.ask(what, address, RequestCode.COPY_JOB, header, order)
+                .as(CopyJobList::fromJson);
     }
 }

@@ -4,7 +4,6 @@ import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.offset.GetEarliestMsgStoretimeResponseHeader;
 import io.apogeemq.remoting.protocol.offset.QueueHeader;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
@@ -81,9 +80,8 @@ public final class DeadLetters {
                                                 + queue.topic()
                                                 + "'",
                                         address,
-                                        RemotingCommand.request(
-                                                RequestCode.GET_EARLIEST_MSG_STORETIME,
-                                                new QueueHeader(queue.topic(), queue.queueId())))
+                                        RequestCode.GET_EARLIEST_MSG_STORETIME,
+                                        new QueueHeader(queue.topic(), queue.queueId()))
                                 .fields())
                 .timestamp();
     }
@@ -181,38 +179,25 @@ public final class DeadLetters {
 
     /** Makes a broker send dead letters of a group again. Doesn't wait for completion. */
     public RedriveStatus redrive(String brokerAddress, RedriveOrder order) {
-        return ask(
-                        brokerAddress,
-                        RemotingCommand.request(
-                                RequestCode.REDRIVE_DEAD_LETTERS,
-                                new RedriveRequestHeader(RedriveRequestHeader.START, order.group()),
-                                order.toJson()),
-                        order.group())
+        return ask(brokerAddress, RedriveRequestHeader.START, order.group(), order.toJson())
                 .redrives()
                 .get(0);
     }
 
     /** The latest redrives of a group on a broker, oldest first. */
     public RedriveList redrives(String brokerAddress, String group) {
-        return ask(brokerAddress, request(RedriveRequestHeader.STATUS, group), group);
+        return ask(brokerAddress, RedriveRequestHeader.STATUS, group, new byte[0]);
     }
 
     /** Stops the running redrive of a group on a broker, and returns the latest ones. */
     public RedriveList stopRedrive(String brokerAddress, String group) {
-        return ask(brokerAddress, request(RedriveRequestHeader.STOP, group), group);
+        return ask(brokerAddress, RedriveRequestHeader.STOP, group, new byte[0]);
     }
 
-    private static RemotingCommand request(String action, String group) {
-        return RemotingCommand.request(
-                RequestCode.REDRIVE_DEAD_LETTERS, new RedriveRequestHeader(action, group));
-    }
-
-    private RedriveList ask(String brokerAddress, RemotingCommand request, String group) {
-        return RedriveList.fromJson(
-                calls.ask(
-                                "the redrive of dead letters of group '" + group + "'",
-                                brokerAddress,
-                                request)
-                        .body());
+    private RedriveList ask(String brokerAddress, String action, String group, byte[] order) {
+        String what = "the redrive of dead letters of group '" + group + "'";
+        var header = new RedriveRequestHeader(action, group);
+        return calls.ask(what, brokerAddress, RequestCode.REDRIVE_DEAD_LETTERS, header, order)
+                .as(RedriveList::fromJson);
     }
 }

@@ -5,8 +5,6 @@ import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.Quota;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.group.GroupForbidden;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
 import io.apogeemq.remoting.protocol.group.UpdateGroupForbiddenRequestHeader;
@@ -103,8 +101,7 @@ public final class FlowControl {
                 calls.ask(
                         "the pauses of group '" + group + "'",
                         brokerAddress,
-                        RemotingCommand.request(
-                                RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG, CommandHeader.EMPTY));
+                        RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG);
         SortedSet<String> paused = new TreeSet<>();
         SubscriptionGroupTable.fromJson(all.body())
                 .forbiddenTable()
@@ -123,10 +120,8 @@ public final class FlowControl {
         calls.ask(
                 verb + " group '" + group + "' on topic '" + topic + "'",
                 brokerAddress,
-                RemotingCommand.request(
-                        RequestCode.UPDATE_AND_GET_GROUP_FORBIDDEN,
-                        new UpdateGroupForbiddenRequestHeader(
-                                group, topic, String.valueOf(isReadable))));
+                RequestCode.UPDATE_AND_GET_GROUP_FORBIDDEN,
+                new UpdateGroupForbiddenRequestHeader(group, topic, String.valueOf(isReadable)));
     }
 
     private static <T> SortedMap<String, Quota> quotas(

@@ -8,14 +8,11 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.BrokerConsumeStats;
 import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
 import io.apogeemq.remoting.protocol.admin.GetBrokerConsumeStatsRequestHeader;
 import io.apogeemq.remoting.protocol.admin.GetConsumeStatsRequestHeader;
-import io.apogeemq.remoting.protocol.admin.GetConsumerRunningInfoRequestHeader;
 import io.apogeemq.remoting.protocol.admin.QueueProgress;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetBody;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
@@ -124,10 +121,8 @@ public final class Groups {
         calls.ask(
                 "creation of group '" + config.groupName() + "'",
                 brokerAddress,
-                RemotingCommand.request(
-                        RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,
-                        CommandHeader.EMPTY,
-                        SubscriptionGroupConfigJson.toJson(config)));
+                RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,
+                SubscriptionGroupConfigJson.toJson(config));
     }
 
     /**
@@ -140,9 +135,8 @@ public final class Groups {
         calls.ask(
                 "deletion of group '" + group + "'",
                 brokerAddress,
-                RemotingCommand.request(
-                        RequestCode.DELETE_SUBSCRIPTIONGROUP,
-                        new DeleteSubscriptionGroupRequestHeader(group, withOffsets)));
+                RequestCode.DELETE_SUBSCRIPTIONGROUP,
+                new DeleteSubscriptionGroupRequestHeader(group, withOffsets));
     }
 
     /**
@@ -153,8 +147,8 @@ public final class Groups {
         calls.ask(
                 "the consume mode of group '" + mode.consumerGroup() + "'",
                 brokerAddress,
-                RemotingCommand.request(
-                        RequestCode.SET_MESSAGE_REQUEST_MODE, CommandHeader.EMPTY, mode.toJson()));
+                RequestCode.SET_MESSAGE_REQUEST_MODE,
+                mode.toJson());
     }
 
     /** The brokers of a group. */
@@ -189,22 +183,17 @@ public final class Groups {
 
     /** The members of a group connected to one broker; empty if none. */
     public Optional<ConsumerConnection> members(String brokerAddress, String group) {
-        try {
-            return Optional.of(
-                    ConsumerConnection.fromJson(
-                            calls.ask(
-                                            "the members of group '" + group + "'",
-                                            brokerAddress,
-                                            RemotingCommand.request(
-                                                    RequestCode.GET_CONSUMER_CONNECTION_LIST,
-                                                    new ConsumerGroupHeader(group)))
-                                    .body()));
-        } catch (BrokerRefusedException e) {
-            if (e.code() == ResponseCode.CONSUMER_NOT_ONLINE) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        String what = "the members of group '" + group + "'";
+        var header = new ConsumerGroupHeader(group);
+        return AdminCalls.unless(
+                        ResponseCode.CONSUMER_NOT_ONLINE,
+                        () ->
+                                calls.ask(
+                                        what,
+                                        brokerAddress,
+                                        RequestCode.GET_CONSUMER_CONNECTION_LIST,
+                                        header))
+                .map(answer -> ConsumerConnection.fromJson(answer.body()));
     }
 
     /** The offsets of a group in all queues. */
@@ -239,14 +228,12 @@ public final class Groups {
     /** A broker that the group never used returns no queues. */
     ConsumeStats progressOn(String address, String group, String topic) {
         try {
-            return ConsumeStats.fromJson(
-                    calls.ask(
-                                    "the progress of group '" + group + "'",
-                                    address,
-                                    RemotingCommand.request(
-                                            RequestCode.GET_CONSUME_STATS,
-                                            new GetConsumeStatsRequestHeader(group, topic, "")))
-                            .body());
+            return calls.ask(
+                            "the progress of group '" + group + "'",
+                            address,
+                            RequestCode.GET_CONSUME_STATS,
+                            new GetConsumeStatsRequestHeader(group, topic, ""))
+                    .as(ConsumeStats::fromJson);
         } catch (BrokerRefusedException e) {
             if (e.code() == ResponseCode.CONSUMER_NOT_ONLINE
                     || e.code() == ResponseCode.TOPIC_NOT_EXIST
@@ -259,14 +246,12 @@ public final class Groups {
 
     /** The offsets of all groups on one broker. */
     public BrokerConsumeStats progressOnBroker(String brokerAddress, boolean onlyOrderedTopics) {
-        return BrokerConsumeStats.fromJson(
-                calls.ask(
-                                "the progress of all groups",
-                                brokerAddress,
-                                RemotingCommand.request(
-                                        RequestCode.GET_BROKER_CONSUME_STATS,
-                                        new GetBrokerConsumeStatsRequestHeader(onlyOrderedTopics)))
-                        .body());
+        return calls.ask(
+                        "the progress of all groups",
+                        brokerAddress,
+                        RequestCode.GET_BROKER_CONSUME_STATS,
+                        new GetBrokerConsumeStatsRequestHeader(onlyOrderedTopics))
+                .as(BrokerConsumeStats::fromJson);
     }
 
     /**
@@ -276,13 +261,12 @@ public final class Groups {
      */
     public SortedMap<MessageQueue, Long> resetOffsets(
             String brokerAddress, ResetOffsetRequestHeader target) {
-        return ResetOffsetBody.fromJson(
-                        calls.ask(
-                                        "the reset of group '" + target.group() + "'",
-                                        brokerAddress,
-                                        RemotingCommand.request(
-                                                RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, target))
-                                .body())
+        return calls.ask(
+                        "the reset of group '" + target.group() + "'",
+                        brokerAddress,
+                        RequestCode.INVOKE_BROKER_TO_RESET_OFFSET,
+                        target)
+                .as(ResetOffsetBody::fromJson)
                 .offsetTable();
     }
 
@@ -291,8 +275,8 @@ public final class Groups {
         return calls.find(
                         "the settings of group '" + group + "'",
                         brokerAddress,
-                        RemotingCommand.request(
-                                RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG, new GroupHeader(group)))
+                        RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG,
+                        new GroupHeader(group))
                 .map(answer -> SubscriptionGroupConfigJson.fromJson(answer.body()));
     }
 
@@ -303,9 +287,8 @@ public final class Groups {
             calls.find(
                             "the members of producer group '" + group + "'",
                             address,
-                            RemotingCommand.request(
-                                    RequestCode.GET_PRODUCER_CONNECTION_LIST,
-                                    new GetProducerConnectionListRequestHeader(group)))
+                            RequestCode.GET_PRODUCER_CONNECTION_LIST,
+                            new GetProducerConnectionListRequestHeader(group))
                     .map(answer -> ProducerConnection.fromJson(answer.body()))
                     .ifPresent(found -> members.addAll(found.connectionSet()));
         }
@@ -325,15 +308,7 @@ public final class Groups {
                             && members.get().connectionSet().stream()
                                     .anyMatch(client -> client.clientId().equals(clientId));
             if (isThere) {
-                return ConsumerRunningInfo.fromJson(
-                        calls.ask(
-                                        "the state of client '" + clientId + "'",
-                                        address,
-                                        RemotingCommand.request(
-                                                RequestCode.GET_CONSUMER_RUNNING_INFO,
-                                                new GetConsumerRunningInfoRequestHeader(
-                                                        group, clientId, false)))
-                                .body());
+                return cluster.consumerState(address, group, clientId, false);
             }
         }
         throw new NotFoundException(

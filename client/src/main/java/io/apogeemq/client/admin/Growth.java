@@ -2,7 +2,6 @@ package io.apogeemq.client.admin;
 
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import io.apogeemq.remoting.protocol.growth.GrowthPlanList;
 import io.apogeemq.remoting.protocol.growth.GrowthStep;
@@ -44,9 +43,8 @@ public final class Growth {
 
     /** The plans in which a broker takes part. Slaves answer too. */
     public List<GrowthPlan> plans(String brokerAddress) {
-        var request = RemotingCommand.request(RequestCode.GET_GROWTH_PLANS, CommandHeader.EMPTY);
-        return GrowthPlanList.fromJson(
-                        calls.ask("the plans of growth", brokerAddress, request).body())
+        return calls.ask("the plans of growth", brokerAddress, RequestCode.GET_GROWTH_PLANS)
+                .as(GrowthPlanList::fromJson)
                 .plans();
     }
 
@@ -56,10 +54,12 @@ public final class Growth {
      * @return a warning for the operator; usually empty
      */
     public String record(String masterAddress, GrowthStep step) {
-        var request =
-                RemotingCommand.request(
-                        RequestCode.RECORD_GROWTH_STEP, CommandHeader.EMPTY, step.toJson());
-        return calls.ask("a step of " + step.plan().command(), masterAddress, request).remark();
+        return calls.ask(
+                        "a step of " + step.plan().command(),
+                        masterAddress,
+                        RequestCode.RECORD_GROWTH_STEP,
+                        step.toJson())
+                .remark();
     }
 
     /** Deletes the topic of a plan on one broker, and so ends the plan. Does nothing if the plan has ended there. */
@@ -69,8 +69,8 @@ public final class Growth {
                     new TopicHeader(plan.topic()).write(out);
                     out.put(GrowthPlan.ID_FIELD, plan.id());
                 };
-        var request = RemotingCommand.request(RequestCode.DELETE_TOPIC_IN_BROKER, header);
-        calls.ask("deletion of topic '" + plan.topic() + "'", masterAddress, request);
+        String what = "deletion of topic '" + plan.topic() + "'";
+        calls.ask(what, masterAddress, RequestCode.DELETE_TOPIC_IN_BROKER, header);
     }
 
     /** Empty if the broker does not have the topic, or it is a system topic. */
@@ -144,7 +144,7 @@ public final class Growth {
 
     private PendingWork ask(String address, String topic, String after, long timersFrom) {
         var header = new PendingWorkRequestHeader(topic, after, timersFrom);
-        var request = RemotingCommand.request(RequestCode.GET_PENDING_WORK, header);
-        return PendingWork.fromJson(calls.ask("the pending work", address, request).body());
+        return calls.ask("the pending work", address, RequestCode.GET_PENDING_WORK, header)
+                .as(PendingWork::fromJson);
     }
 }

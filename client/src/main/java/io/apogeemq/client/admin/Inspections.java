@@ -1,13 +1,9 @@
 package io.apogeemq.client.admin;
 
 import io.apogeemq.client.connection.ClientConnections;
-import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
-import io.apogeemq.remoting.protocol.admin.GetConsumerRunningInfoRequestHeader;
 import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
 import io.apogeemq.remoting.protocol.guard.AccessState;
@@ -43,11 +39,8 @@ public final class Inspections {
     /** The brokers that one NameServer knows, sorted by name and id. */
     public List<BrokerNode> brokersAt(String nameServer) {
         byte[] body =
-                ask(
-                        "the list of brokers",
-                        nameServer,
-                        RequestCode.GET_BROKER_CLUSTER_INFO,
-                        CommandHeader.EMPTY);
+                calls.ask("the list of brokers", nameServer, RequestCode.GET_BROKER_CLUSTER_INFO)
+                        .body();
         List<BrokerNode> brokers = new ArrayList<>();
         for (BrokerData broker :
                 new TreeMap<>(ClusterInfo.fromJson(body).brokerAddrTable()).values()) {
@@ -67,93 +60,68 @@ public final class Inspections {
     /** The topics that one NameServer knows. */
     public Set<String> topicsAt(String nameServer) {
         byte[] body =
-                ask(
-                        "the list of topics",
-                        nameServer,
-                        RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER,
-                        CommandHeader.EMPTY);
+                calls.ask(
+                                "the list of topics",
+                                nameServer,
+                                RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER)
+                        .body();
         return Set.copyOf(TopicList.fromJson(body).topicList());
     }
 
     /** The route of a topic at one NameServer; empty if it knows none. */
     public Optional<TopicRouteData> routeAt(String nameServer, String topic) {
-        try {
-            return Optional.of(
-                    TopicRouteData.fromJson(
-                            ask(
-                                    "the route of topic '" + topic + "'",
-                                    nameServer,
-                                    RequestCode.GET_ROUTEINFO_BY_TOPIC,
-                                    new GetRouteInfoRequestHeader(topic, true, "", false))));
-        } catch (BrokerRefusedException e) {
-            if (e.code() == ResponseCode.TOPIC_NOT_EXIST) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        String what = "the route of topic '" + topic + "'";
+        var header = new GetRouteInfoRequestHeader(topic, true, "", false);
+        return AdminCalls.unless(
+                        ResponseCode.TOPIC_NOT_EXIST,
+                        () ->
+                                calls.ask(
+                                        what,
+                                        nameServer,
+                                        RequestCode.GET_ROUTEINFO_BY_TOPIC,
+                                        header))
+                .map(answer -> TopicRouteData.fromJson(answer.body()));
     }
 
     /** The groups of a broker that are in trouble. RocketMQ's brokers refuse this. */
     public BrokerInspection broker(String brokerAddress) {
-        return BrokerInspection.fromJson(
-                ask(
-                        "the inspection of the broker",
-                        brokerAddress,
-                        RequestCode.INSPECT_BROKER,
-                        CommandHeader.EMPTY));
+        return calls.ask("the inspection of the broker", brokerAddress, RequestCode.INSPECT_BROKER)
+                .as(BrokerInspection::fromJson);
     }
 
     /** Whom a server takes this client for. RocketMQ's servers refuse this. */
     public Identity identity(String serverAddress) {
-        return Identity.fromJson(
-                ask(
-                        "the question who is asking",
-                        serverAddress,
-                        RequestCode.WHO_AM_I,
-                        CommandHeader.EMPTY));
+        return calls.ask("the question who is asking", serverAddress, RequestCode.WHO_AM_I)
+                .as(Identity::fromJson);
     }
 
     /** What a broker, NameServer or controller lets whom do. RocketMQ's servers refuse this. */
     public AccessState access(String serverAddress) {
-        return AccessState.fromJson(
-                ask(
-                        "the state of access control",
-                        serverAddress,
-                        RequestCode.GET_ACCESS_STATE,
-                        CommandHeader.EMPTY));
+        return calls.ask("the state of access control", serverAddress, RequestCode.GET_ACCESS_STATE)
+                .as(AccessState::fromJson);
     }
 
     /** What holds a group back on one broker. RocketMQ's brokers refuse this. */
     public GroupInspection group(String brokerAddress, String group) {
-        return GroupInspection.fromJson(
-                ask(
+        return calls.ask(
                         "the inspection of group '" + group + "'",
                         brokerAddress,
                         RequestCode.INSPECT_GROUP,
-                        new ConsumerGroupHeader(group)));
+                        new ConsumerGroupHeader(group))
+                .as(GroupInspection::fromJson);
     }
 
     /** All groups with their pauses. A RocketMQ broker that is asked for a single group creates it. */
     public SubscriptionGroupTable groupTable(String brokerAddress) {
-        return SubscriptionGroupTable.fromJson(
-                ask(
+        return calls.ask(
                         "the list of groups",
                         brokerAddress,
-                        RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG,
-                        CommandHeader.EMPTY));
+                        RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG)
+                .as(SubscriptionGroupTable::fromJson);
     }
 
     /** What a member says about itself, relayed by a broker to which it is connected. */
     public ConsumerRunningInfo member(String brokerAddress, String group, String clientId) {
-        return ConsumerRunningInfo.fromJson(
-                ask(
-                        "the state of client '" + clientId + "'",
-                        brokerAddress,
-                        RequestCode.GET_CONSUMER_RUNNING_INFO,
-                        new GetConsumerRunningInfoRequestHeader(group, clientId, false)));
-    }
-
-    private byte[] ask(String what, String address, int code, CommandHeader header) {
-        return calls.ask(what, address, RemotingCommand.request(code, header)).body();
+        return new Cluster(calls).consumerState(brokerAddress, group, clientId, false);
     }
 }

@@ -13,7 +13,6 @@ import io.apogeemq.common.message.RecordFormatException;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.ConsumeMessageDirectlyRequestHeader;
 import io.apogeemq.remoting.protocol.admin.ConsumeMessageDirectlyResult;
 import io.apogeemq.remoting.protocol.admin.QueueProgress;
@@ -109,9 +108,8 @@ public final class Messages {
             return calls.ask(
                             "the lookup of message '" + id + "'",
                             address,
-                            RemotingCommand.request(
-                                    RequestCode.VIEW_MESSAGE_BY_ID,
-                                    new ViewMessageRequestHeader(topic, id.physicalOffset())))
+                            RequestCode.VIEW_MESSAGE_BY_ID,
+                            new ViewMessageRequestHeader(topic, id.physicalOffset()))
                     .body();
         } catch (BrokerRefusedException e) {
             if (e.code() == ResponseCode.SYSTEM_ERROR) { // the response to an invalid offset
@@ -267,11 +265,7 @@ public final class Messages {
         String what = "the search for the " + words + " in topic '" + header.topic() + "'";
         try {
             return RecordDecoder.decodeAll(
-                    calls.ask(
-                                    what,
-                                    address,
-                                    RemotingCommand.request(RequestCode.QUERY_MESSAGE, header))
-                            .body());
+                    calls.ask(what, address, RequestCode.QUERY_MESSAGE, header).body());
         } catch (BrokerRefusedException e) {
             if (e.code() == ResponseCode.QUERY_NOT_FOUND) {
                 throw new NotFoundException(
@@ -291,27 +285,25 @@ public final class Messages {
             LocatedMessage located, String group, String clientId) {
         MessageExt message = located.message();
         MessageId id = MessageId.parse(message.offsetMsgId());
-        return ConsumeMessageDirectlyResult.fromJson(
-                calls.ask(
-                                "the delivery of message '"
-                                        + id
-                                        + "' to client '"
-                                        + clientId
-                                        + "' of group '"
-                                        + group
-                                        + "'",
-                                addressOf(id),
-                                RemotingCommand.request(
-                                        RequestCode.CONSUME_MESSAGE_DIRECTLY,
-                                        new ConsumeMessageDirectlyRequestHeader(
-                                                group,
-                                                clientId,
-                                                id.text(),
-                                                located.brokerName(),
-                                                message.topic(),
-                                                0,
-                                                0)))
-                        .body());
+        return calls.ask(
+                        "the delivery of message '"
+                                + id
+                                + "' to client '"
+                                + clientId
+                                + "' of group '"
+                                + group
+                                + "'",
+                        addressOf(id),
+                        RequestCode.CONSUME_MESSAGE_DIRECTLY,
+                        new ConsumeMessageDirectlyRequestHeader(
+                                group,
+                                clientId,
+                                id.text(),
+                                located.brokerName(),
+                                message.topic(),
+                                0,
+                                0))
+                .as(ConsumeMessageDirectlyResult::fromJson);
     }
 
     static String addressOf(MessageId id) {

@@ -2,7 +2,6 @@ package io.apogeemq.client.admin;
 
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.PropertiesText;
 import io.apogeemq.remoting.protocol.namesrv.AddWritePermOfBrokerResponseHeader;
 import io.apogeemq.remoting.protocol.namesrv.KvKeyHeader;
@@ -33,9 +32,8 @@ public final class NameServerAdmin {
 
     /** The effective settings. */
     public SortedMap<String, String> config(String address) {
-        return PropertiesText.read(
-                ask("the settings", address, RequestCode.GET_NAMESRV_CONFIG, CommandHeader.EMPTY)
-                        .body());
+        return ask("the settings", address, RequestCode.GET_NAMESRV_CONFIG, CommandHeader.EMPTY)
+                .as(PropertiesText::read);
     }
 
     /**
@@ -47,10 +45,8 @@ public final class NameServerAdmin {
         return calls.ask(
                         "the change of settings of NameServer '" + address + "'",
                         address,
-                        RemotingCommand.request(
-                                RequestCode.UPDATE_NAMESRV_CONFIG,
-                                CommandHeader.EMPTY,
-                                PropertiesText.write(changes)))
+                        RequestCode.UPDATE_NAMESRV_CONFIG,
+                        PropertiesText.write(changes))
                 .remark();
     }
 
@@ -103,9 +99,6 @@ public final class NameServerAdmin {
     }
 
     private Answer ask(String what, String address, int code, CommandHeader header) {
-        return calls.ask(
-                what + " of NameServer '" + address + "'",
-                address,
-                RemotingCommand.request(code, header));
+        return calls.ask(what + " of NameServer '" + address + "'", address, code, header);
     }
 }

@@ -2,7 +2,6 @@ package io.apogeemq.client.admin;
 
 import io.apogeemq.client.error.InvalidMessageException;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.send.RecallHandle;
 import io.apogeemq.remoting.protocol.send.RecallMessageRequestHeader;
 import io.apogeemq.remoting.protocol.timer.ListTimersRequestHeader;
@@ -30,14 +29,12 @@ public final class Timers {
      * @param most at most 1000 are returned at a time, and of one second
      */
     public WaitingTimerList waiting(String brokerAddress, String topic, long fromSecond, int most) {
-        return WaitingTimerList.fromJson(
-                calls.ask(
-                                "the timers of broker '" + brokerAddress + "'",
-                                brokerAddress,
-                                RemotingCommand.request(
-                                        RequestCode.LIST_TIMERS,
-                                        new ListTimersRequestHeader(topic, fromSecond, most)))
-                        .body());
+        return calls.ask(
+                        "the timers of broker '" + brokerAddress + "'",
+                        brokerAddress,
+                        RequestCode.LIST_TIMERS,
+                        new ListTimersRequestHeader(topic, fromSecond, most))
+                .as(WaitingTimerList::fromJson);
     }
 
     /** Like {@link #waiting}, but asks until it has {@code most} messages, or all. */
@@ -65,8 +62,7 @@ public final class Timers {
         calls.ask(
                 "the recall of message '" + message.uniqueKey() + "'",
                 brokerAddress,
-                RemotingCommand.request(
-                        RequestCode.RECALL_MESSAGE,
-                        new RecallMessageRequestHeader("", message.topic(), handle)));
+                RequestCode.RECALL_MESSAGE,
+                new RecallMessageRequestHeader("", message.topic(), handle));
     }
 }

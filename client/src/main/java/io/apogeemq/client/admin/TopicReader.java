@@ -9,6 +9,7 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.offset.GetMaxOffsetRequestHeader;
@@ -86,8 +87,8 @@ public final class TopicReader {
         return offset(
                 "the first offset of " + words(queue),
                 queue,
-                RemotingCommand.request(
-                        RequestCode.GET_MIN_OFFSET, new QueueHeader(topic, queue.queueId())));
+                RequestCode.GET_MIN_OFFSET,
+                new QueueHeader(topic, queue.queueId()));
     }
 
     /** The maximum offset, which the next message will get. */
@@ -95,9 +96,8 @@ public final class TopicReader {
         return offset(
                 "the end of " + words(queue),
                 queue,
-                RemotingCommand.request(
-                        RequestCode.GET_MAX_OFFSET,
-                        new GetMaxOffsetRequestHeader(topic, queue.queueId(), true)));
+                RequestCode.GET_MAX_OFFSET,
+                new GetMaxOffsetRequestHeader(topic, queue.queueId(), true));
     }
 
     /** The offset of the first message stored at that time or later. */
@@ -105,13 +105,12 @@ public final class TopicReader {
         return offset(
                 "the offset of time " + timestampMillis + " in " + words(queue),
                 queue,
-                RemotingCommand.request(
-                        RequestCode.SEARCH_OFFSET_BY_TIMESTAMP,
-                        new SearchOffsetRequestHeader(
-                                topic,
-                                queue.queueId(),
-                                timestampMillis,
-                                SearchOffsetRequestHeader.Boundary.LOWER)));
+                RequestCode.SEARCH_OFFSET_BY_TIMESTAMP,
+                new SearchOffsetRequestHeader(
+                        topic,
+                        queue.queueId(),
+                        timestampMillis,
+                        SearchOffsetRequestHeader.Boundary.LOWER));
     }
 
     /**
@@ -186,8 +185,8 @@ public final class TopicReader {
                 messages, header.nextBeginOffset(), header.minOffset(), header.maxOffset());
     }
 
-    private long offset(String what, MessageQueue queue, RemotingCommand request) {
-        return OffsetResponseHeader.read(calls.ask(what, addressOf(queue), request).fields())
+    private long offset(String what, MessageQueue queue, int code, CommandHeader header) {
+        return OffsetResponseHeader.read(calls.ask(what, addressOf(queue), code, header).fields())
                 .offset();
     }
 

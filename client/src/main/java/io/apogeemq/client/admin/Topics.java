@@ -1,13 +1,11 @@
 package io.apogeemq.client.admin;
 
-import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.group.GroupList;
 import io.apogeemq.remoting.protocol.namesrv.DeleteTopicInNamesrvRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.GetKvConfigResponseHeader;
@@ -52,42 +50,24 @@ public final class Topics {
     /** The names of all topics, including system topics. */
     public SortedSet<String> names() {
         return new TreeSet<>(
-                TopicList.fromJson(
-                                calls.askNameServers(
-                                                "the list of topics",
-                                                () ->
-                                                        RemotingCommand.request(
-                                                                RequestCode
-                                                                        .GET_ALL_TOPIC_LIST_FROM_NAMESERVER,
-                                                                CommandHeader.EMPTY))
-                                        .body())
+                calls.askNameServers(
+                                "the list of topics",
+                                RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER,
+                                CommandHeader.EMPTY)
+                        .as(TopicList::fromJson)
                         .topicList());
     }
 
     /** The route of a topic; empty if no NameServer knows it. */
     public Optional<TopicRouteData> findRoute(String topic) {
-        RemotingCommand response =
-                calls.answerOfNameServers(
-                        "the route of topic '" + topic + "'",
+        String what = "the route of topic '" + topic + "'";
+        var header = new GetRouteInfoRequestHeader(topic, true, "", false);
+        return AdminCalls.unless(
+                        ResponseCode.TOPIC_NOT_EXIST,
                         () ->
-                                RemotingCommand.request(
-                                        RequestCode.GET_ROUTEINFO_BY_TOPIC,
-                                        new GetRouteInfoRequestHeader(topic, true, "", false)));
-        try {
-            if (response.code() == ResponseCode.TOPIC_NOT_EXIST) {
-                return Optional.empty();
-            }
-            if (response.code() != ResponseCode.SUCCESS) {
-                throw new BrokerRefusedException(
-                        "the route of topic '" + topic + "'",
-                        calls.nameServers(),
-                        response.code(),
-                        response.remark());
-            }
-            return Optional.of(TopicRouteData.fromJson(response.bodyBytes()));
-        } finally {
-            response.release();
-        }
+                                calls.askNameServers(
+                                        what, RequestCode.GET_ROUTEINFO_BY_TOPIC, header))
+                .map(answer -> TopicRouteData.fromJson(answer.body()));
     }
 
     /**
@@ -125,19 +105,18 @@ public final class Topics {
         calls.ask(
                 "creation of topic '" + config.topicName() + "'",
                 brokerAddress,
-                RemotingCommand.request(
-                        RequestCode.UPDATE_AND_CREATE_TOPIC,
-                        new CreateTopicRequestHeader(
-                                config.topicName(),
-                                TopicName.AUTO_CREATE_TEMPLATE,
-                                config.readQueueNums(),
-                                config.writeQueueNums(),
-                                config.perm(),
-                                config.topicFilterType().name(),
-                                config.topicSysFlag(),
-                                config.order(),
-                                attributeChanges,
-                                false)));
+                RequestCode.UPDATE_AND_CREATE_TOPIC,
+                new CreateTopicRequestHeader(
+                        config.topicName(),
+                        TopicName.AUTO_CREATE_TEMPLATE,
+                        config.readQueueNums(),
+                        config.writeQueueNums(),
+                        config.perm(),
+                        config.topicFilterType().name(),
+                        config.topicSysFlag(),
+                        config.order(),
+                        attributeChanges,
+                        false));
     }
 
     /** Deletes the topic on one broker, with its queues and the offsets of its groups. */
@@ -145,8 +124,8 @@ public final class Topics {
         calls.ask(
                 "deletion of topic '" + topic + "'",
                 brokerAddress,
-                RemotingCommand.request(
-                        RequestCode.DELETE_TOPIC_IN_BROKER, new TopicHeader(topic)));
+                RequestCode.DELETE_TOPIC_IN_BROKER,
+                new TopicHeader(topic));
     }
 
     /**
@@ -157,10 +136,8 @@ public final class Topics {
     public void deleteRoute(String clusterName, String topic) {
         calls.tellNameServers(
                 "deletion of the route of topic '" + topic + "'",
-                () ->
-                        RemotingCommand.request(
-                                RequestCode.DELETE_TOPIC_IN_NAMESRV,
-                                new DeleteTopicInNamesrvRequestHeader(topic, clusterName)));
+                RequestCode.DELETE_TOPIC_IN_NAMESRV,
+                new DeleteTopicInNamesrvRequestHeader(topic, clusterName));
     }
 
     /**
@@ -213,14 +190,12 @@ public final class Topics {
         double putTps = 0;
         for (BrokerData broker : brokers) {
             TopicStatsTable part =
-                    TopicStatsTable.fromJson(
-                            calls.ask(
-                                            "the state of topic '" + topic + "'",
-                                            addressOf(broker),
-                                            RemotingCommand.request(
-                                                    RequestCode.GET_TOPIC_STATS_INFO,
-                                                    new TopicHeader(topic)))
-                                    .body());
+                    calls.ask(
+                                    "the state of topic '" + topic + "'",
+                                    addressOf(broker),
+                                    RequestCode.GET_TOPIC_STATS_INFO,
+                                    new TopicHeader(topic))
+                            .as(TopicStatsTable::fromJson);
             queues.putAll(part.offsetTable());
             putTps += part.topicPutTps();
         }
@@ -238,11 +213,13 @@ public final class Topics {
 
     /** Like {@link #groups}, on one broker. */
     public SortedSet<String> groupsOn(String brokerAddress, String topic) {
-        var request =
-                RemotingCommand.request(
-                        RequestCode.QUERY_TOPIC_CONSUME_BY_WHO, new TopicHeader(topic));
         byte[] body =
-                calls.ask("the groups of topic '" + topic + "'", brokerAddress, request).body();
+                calls.ask(
+                                "the groups of topic '" + topic + "'",
+                                brokerAddress,
+                                RequestCode.QUERY_TOPIC_CONSUME_BY_WHO,
+                                new TopicHeader(topic))
+                        .body();
         return new TreeSet<>(GroupList.fromJson(body).groupList());
     }
 
@@ -266,36 +243,20 @@ public final class Topics {
         merged.forEach((broker, queues) -> text.add(broker + ":" + queues));
         calls.tellNameServers(
                 "the order configuration of topic '" + topic + "'",
-                () ->
-                        RemotingCommand.request(
-                                RequestCode.PUT_KV_CONFIG,
-                                new PutKvConfigRequestHeader(
-                                        ORDER_NAMESPACE, topic, text.toString())));
+                RequestCode.PUT_KV_CONFIG,
+                new PutKvConfigRequestHeader(ORDER_NAMESPACE, topic, text.toString()));
         return text.toString();
     }
 
     /** The order configuration, {@code broker:queues;broker:queues}; empty if there is none. */
     public String orderOf(String topic) {
         String what = "the order configuration of topic '" + topic + "'";
-        RemotingCommand response =
-                calls.answerOfNameServers(
-                        what,
-                        () ->
-                                RemotingCommand.request(
-                                        RequestCode.GET_KV_CONFIG,
-                                        new KvKeyHeader(ORDER_NAMESPACE, topic)));
-        try {
-            if (response.code() == ResponseCode.QUERY_NOT_FOUND) {
-                return "";
-            }
-            if (response.code() != ResponseCode.SUCCESS) {
-                throw new BrokerRefusedException(
-                        what, calls.nameServers(), response.code(), response.remark());
-            }
-            return GetKvConfigResponseHeader.read(response.fields()).value();
-        } finally {
-            response.release();
-        }
+        var header = new KvKeyHeader(ORDER_NAMESPACE, topic);
+        return AdminCalls.unless(
+                        ResponseCode.QUERY_NOT_FOUND,
+                        () -> calls.askNameServers(what, RequestCode.GET_KV_CONFIG, header))
+                .map(answer -> GetKvConfigResponseHeader.read(answer.fields()).value())
+                .orElse("");
     }
 
     /** The master, or else the slave with the lowest id. */

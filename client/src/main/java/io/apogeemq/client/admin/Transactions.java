@@ -2,7 +2,6 @@ package io.apogeemq.client.admin;
 
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.ResumeCheckHalfMessageRequestHeader;
 import io.apogeemq.remoting.protocol.transaction.ListTransactionsRequestHeader;
 import io.apogeemq.remoting.protocol.transaction.OpenTransaction;
@@ -25,14 +24,12 @@ public final class Transactions {
      * @param most at most 1000 are returned at a time
      */
     public OpenTransactionList open(String brokerAddress, long queueOffset, int most) {
-        return OpenTransactionList.fromJson(
-                calls.ask(
-                                "the open transactions of broker '" + brokerAddress + "'",
-                                brokerAddress,
-                                RemotingCommand.request(
-                                        RequestCode.LIST_TRANSACTIONS,
-                                        new ListTransactionsRequestHeader(queueOffset, most)))
-                        .body());
+        return calls.ask(
+                        "the open transactions of broker '" + brokerAddress + "'",
+                        brokerAddress,
+                        RequestCode.LIST_TRANSACTIONS,
+                        new ListTransactionsRequestHeader(queueOffset, most))
+                .as(OpenTransactionList::fromJson);
     }
 
     /** Like {@link #open}, but asks until it has {@code most} transactions, or all. */
@@ -63,8 +60,7 @@ public final class Transactions {
         calls.ask(
                 "the resumption of transaction '" + offsetMsgId + "'",
                 brokerAddress,
-                RemotingCommand.request(
-                        RequestCode.RESUME_CHECK_HALF_MESSAGE,
-                        new ResumeCheckHalfMessageRequestHeader("", offsetMsgId)));
+                RequestCode.RESUME_CHECK_HALF_MESSAGE,
+                new ResumeCheckHalfMessageRequestHeader("", offsetMsgId));
     }
 }

@@ -20,8 +20,6 @@ import io.apogeemq.common.access.Resource;
 import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.UserType;
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.user.AccessExplanation;
@@ -54,7 +52,7 @@ public final class Users {
     /** @param filter a part of the name; empty: all */
     public List<UserInfo> list(String brokerAddress, String filter) {
         var header = new ListUsersRequestHeader(filter);
-        Answer answer = ask("the users", brokerAddress, AUTH_LIST_USER, header, NO_BODY);
+        Answer answer = calls.ask("the users", brokerAddress, AUTH_LIST_USER, header);
         return objects(answer, it -> UserInfo.read(it).withoutPassword());
     }
 
@@ -137,14 +135,13 @@ public final class Users {
     /** The rules of all users that have any. Each filter is a part of the text; empty: all. */
     public List<AclInfo> acls(String brokerAddress, String subjectFilter, String resourceFilter) {
         var header = new ListAclsRequestHeader(subjectFilter, resourceFilter);
-        return objects(
-                ask("the ACLs", brokerAddress, AUTH_LIST_ACL, header, NO_BODY), AclInfo::read);
+        return objects(calls.ask("the ACLs", brokerAddress, AUTH_LIST_ACL, header), AclInfo::read);
     }
 
     /** Empty also for an unknown user. */
     public List<Rule> rules(String brokerAddress, String name) {
         var header = new AclRequestHeader(AclInfo.subjectOf(name), "", "");
-        byte[] body = ask(aclOf(name), brokerAddress, AUTH_GET_ACL, header, NO_BODY).body();
+        byte[] body = calls.ask(aclOf(name), brokerAddress, AUTH_GET_ACL, header).body();
         return body.length == 0 ? List.of() : AclInfo.fromJson(body).rules();
     }
 
@@ -152,7 +149,12 @@ public final class Users {
     public String putRules(String masterAddress, String name, List<Rule> rules) {
         AclInfo acl = AclInfo.of(name, rules);
         var header = new AclRequestHeader(acl.subject(), "", "");
-        return ask("update of " + aclOf(name), masterAddress, AUTH_CREATE_ACL, header, acl.toJson())
+        return calls.ask(
+                        "update of " + aclOf(name),
+                        masterAddress,
+                        AUTH_CREATE_ACL,
+                        header,
+                        acl.toJson())
                 .remark();
     }
 
@@ -169,8 +171,7 @@ public final class Users {
 
     private String deleteRules(String address, String name, String policy, String resource) {
         var header = new AclRequestHeader(AclInfo.subjectOf(name), policy, resource);
-        return ask("deletion of " + aclOf(name), address, AUTH_DELETE_ACL, header, NO_BODY)
-                .remark();
+        return calls.ask("deletion of " + aclOf(name), address, AUTH_DELETE_ACL, header).remark();
     }
 
     /**
@@ -184,14 +185,8 @@ public final class Users {
         var header =
                 new ExplainAccessRequestHeader(
                         name, action.toString(), resource.toString(), sourceIp);
-        return AccessExplanation.fromJson(
-                ask(
-                                "the rights of user '" + name + "'",
-                                brokerAddress,
-                                EXPLAIN_ACCESS,
-                                header,
-                                NO_BODY)
-                        .body());
+        return calls.ask("the rights of user '" + name + "'", brokerAddress, EXPLAIN_ACCESS, header)
+                .as(AccessExplanation::fromJson);
     }
 
     private Optional<UserInfo> fetch(String address, String name) {
@@ -204,12 +199,8 @@ public final class Users {
     }
 
     private Answer askAbout(String what, String address, int code, String name, byte[] body) {
-        return ask(
+        return calls.ask(
                 what + " of user '" + name + "'", address, code, new UserRequestHeader(name), body);
-    }
-
-    private Answer ask(String what, String address, int code, CommandHeader header, byte[] body) {
-        return calls.ask(what, address, RemotingCommand.request(code, header, body));
     }
 
     private static String aclOf(String name) {

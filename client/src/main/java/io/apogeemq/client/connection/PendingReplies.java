@@ -5,7 +5,6 @@ import io.apogeemq.client.error.BodyCodecException;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.send.PushReplyMessageRequestHeader;
 import io.apogeemq.remoting.server.Reply;
@@ -54,7 +53,7 @@ public final class PendingReplies {
         } else {
             complete(expected, header, properties, request.bodyBytes());
         }
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+        reply.succeed();
     }
 
     private static void complete(

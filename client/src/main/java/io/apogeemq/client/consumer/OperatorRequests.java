@@ -195,8 +195,6 @@ final class OperatorRequests implements ConsumerMember {
     }
 
     private static void answer(Reply reply, JsonBody body) {
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS, null, CommandHeader.EMPTY, body.toJson()));
+        reply.succeed(CommandHeader.EMPTY, body.toJson());
     }
 }
