@@ -129,7 +129,8 @@ class NamesrvServerTest {
                         false,
                         12_345,
                         "",
-                        false);
+                        false,
+                        RegisterBrokerRequestHeader.UNKNOWN_START);
 
         Answer answer = namesrv.register(damaged, body(1, "a", "b"));
 
@@ -530,7 +531,18 @@ class NamesrvServerTest {
 
     private static RegisterBrokerRequestHeader inZone(String name, String address, String zone) {
         return new RegisterBrokerRequestHeader(
-                name, address, "C", address, 0, 10_000, false, false, 0, zone, false);
+                name,
+                address,
+                "C",
+                address,
+                0,
+                10_000,
+                false,
+                false,
+                0,
+                zone,
+                false,
+                RegisterBrokerRequestHeader.UNKNOWN_START);
     }
 
     @Test

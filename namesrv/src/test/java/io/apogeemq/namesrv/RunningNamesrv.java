@@ -135,7 +135,18 @@ final class RunningNamesrv implements AutoCloseable {
 
     static RegisterBrokerRequestHeader broker(String name, long id, String address) {
         return new RegisterBrokerRequestHeader(
-                name, address, "C", address + "1", id, 10_000, false, false, 0, "", false);
+                name,
+                address,
+                "C",
+                address + "1",
+                id,
+                10_000,
+                false,
+                false,
+                0,
+                "",
+                false,
+                RegisterBrokerRequestHeader.UNKNOWN_START);
     }
 
     static byte[] body(int version, String... topics) {

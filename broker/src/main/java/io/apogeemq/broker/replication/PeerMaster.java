@@ -55,6 +55,7 @@ final class PeerMaster implements LogComparison.Master {
                 Integer.parseInt(required(settings, "mappedFileSizeCommitLog")),
                 required(settings, "brokerIP2") + ':' + required(settings, "haListenPort"),
                 isEqual && isAtEnd ? TICKET : AttachReplicaResponseHeader.NO_TICKET,
+                false,
                 false);
     }
 

@@ -8,7 +8,6 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderWriter;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.WireText;
 import io.apogeemq.remoting.protocol.send.DedupFields;
 import io.apogeemq.remoting.protocol.send.SendMessageResponseHeader;
 
@@ -68,8 +67,8 @@ final class StoredHeader implements CommandHeader, AckPolicy.Answers {
         out.putPlain("msgId", messageIds);
         out.put("queueId", queueId);
         out.put("queueOffset", queueOffset);
-        out.put("transactionId", WireText.orAbsent(uniqueKey));
-        out.put("MSG_REGION", WireText.orAbsent(regionId));
+        out.putUnlessEmpty("transactionId", uniqueKey);
+        out.putUnlessEmpty("MSG_REGION", regionId);
         out.put("TRACE_ON", traceOn);
         if (!recallHandle.isEmpty()) {
             out.put("recallHandle", recallHandle);

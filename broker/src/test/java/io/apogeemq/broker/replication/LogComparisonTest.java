@@ -143,6 +143,7 @@ class LogComparisonTest {
                 master.replicaLog().fileBytes(),
                 "127.0.0.1:1",
                 isFollowed ? 1 : AttachReplicaResponseHeader.NO_TICKET,
+                false,
                 false);
     }
 }

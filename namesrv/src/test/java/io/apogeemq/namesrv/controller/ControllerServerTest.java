@@ -83,7 +83,7 @@ class ControllerServerTest {
         FakeBroker one = brokers.get(0);
         FakeBroker two = brokers.get(1);
         var ofCopy =
-                new RegisterToControllerRequestHeader(FakeBroker.CLUSTER, "a", 2, one.address());
+                new RegisterToControllerRequestHeader(FakeBroker.CLUSTER, "a", 2, one.address(), 0);
         Callable<Response> registerCopy =
                 () -> one.send(RequestCode.CONTROLLER_REGISTER_BROKER, ofCopy, new byte[0]);
         String refusal =
@@ -227,7 +227,7 @@ class ControllerServerTest {
                     one.send(
                             RequestCode.CONTROLLER_REGISTER_BROKER,
                             new RegisterToControllerRequestHeader(
-                                    FakeBroker.CLUSTER, "a", 1, address),
+                                    FakeBroker.CLUSTER, "a", 1, address, 0),
                             new byte[0]);
             assertEquals(ResponseCode.CONTROLLER_INVALID_REQUEST, refused.code(), address);
         }

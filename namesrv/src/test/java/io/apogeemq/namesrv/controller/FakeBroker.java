@@ -28,6 +28,7 @@ import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
@@ -102,7 +103,7 @@ final class FakeBroker implements AutoCloseable {
     Response register() {
         return send(
                 RequestCode.CONTROLLER_REGISTER_BROKER,
-                new RegisterToControllerRequestHeader(CLUSTER, name, id, address()),
+                new RegisterToControllerRequestHeader(CLUSTER, name, id, address(), 0),
                 new byte[0]);
     }
 
@@ -126,7 +127,9 @@ final class FakeBroker implements AutoCloseable {
                                         limit.toMillis(),
                                         0),
                                 condition,
-                                true),
+                                true,
+                                ControllerHeartbeatRequestHeader.Room.TIGHT,
+                                Set.of()),
                         new byte[0])
                 .master();
     }

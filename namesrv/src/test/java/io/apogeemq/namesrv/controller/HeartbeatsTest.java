@@ -17,6 +17,7 @@ import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -55,7 +56,9 @@ class HeartbeatsTest {
                         new BrokerHeartbeatRequestHeader(
                                 "c", "h:1", "a", id, 1, 7, 7, LIMIT.toMillis(), 0),
                         Condition.READY,
-                        true),
+                        true,
+                        ControllerHeartbeatRequestHeader.Room.TIGHT,
+                        Set.of()),
                 connection);
     }
 

@@ -9,6 +9,18 @@ public interface HeaderWriter {
     /** Adds a text field; {@code null} omits it. */
     void put(String name, String value);
 
+    /** Adds a text field, unless it is empty: in a header record that stands for an absent field. */
+    default void putUnlessEmpty(String name, String value) {
+        put(name, value.isEmpty() ? null : value);
+    }
+
+    /** Adds a number, unless it is the value that readers assume for an absent field. */
+    default void putUnless(String name, long value, long ifAbsent) {
+        if (value != ifAbsent) {
+            put(name, value);
+        }
+    }
+
     /** Adds ASCII text without control characters, quotes and backslashes, such as ids. */
     void putPlain(String name, byte[] value);
 

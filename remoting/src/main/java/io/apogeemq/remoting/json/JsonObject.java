@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -108,6 +109,11 @@ public final class JsonObject {
     public JsonArray arrayOrEmpty(String name) {
         JsonValue value = member(name);
         return value.isAbsent() ? JsonArray.EMPTY : value.asArray();
+    }
+
+    /** An object that may be absent, as {@code reader} reads it. */
+    public <T> Optional<T> optional(String name, Function<JsonObject, T> reader) {
+        return has(name) ? Optional.of(reader.apply(requireObject(name))) : Optional.empty();
     }
 
     /** The entries of a map in order, without null values. */

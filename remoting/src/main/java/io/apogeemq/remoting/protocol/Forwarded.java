@@ -65,9 +65,9 @@ public record Forwarded(String address, String accessKey, String dateTime, Strin
     /** Adds the fields to a header. */
     public void write(HeaderWriter out) {
         out.put(ADDRESS, address);
-        out.put(ACCESS_KEY, WireText.orAbsent(accessKey));
-        out.put(DATE_TIME, WireText.orAbsent(dateTime));
-        out.put(SIGNATURE, WireText.orAbsent(signature));
+        out.putUnlessEmpty(ACCESS_KEY, accessKey);
+        out.putUnlessEmpty(DATE_TIME, dateTime);
+        out.putUnlessEmpty(SIGNATURE, signature);
     }
 
     /** The header with these fields added. */

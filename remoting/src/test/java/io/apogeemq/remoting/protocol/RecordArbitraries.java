@@ -44,13 +44,14 @@ final class RecordArbitraries {
         try {
             Path root =
                     Path.of(
-                            WireText.class
+                            DataVersion.class
                                     .getProtectionDomain()
                                     .getCodeSource()
                                     .getLocation()
                                     .toURI());
             try (Stream<Path> files =
-                    Files.walk(root.resolve(WireText.class.getPackageName().replace('.', '/')))) {
+                    Files.walk(
+                            root.resolve(DataVersion.class.getPackageName().replace('.', '/')))) {
                 List<Class<?>> records = new ArrayList<>();
                 for (Path file : files.filter(f -> f.toString().endsWith(".class")).toList()) {
                     String name = root.relativize(file).toString().replace('/', '.');

@@ -3,6 +3,7 @@ package io.apogeemq.admin.output;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.remoting.command.ReleaseName;
 import io.apogeemq.remoting.json.WireJson;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -78,7 +79,7 @@ class OutputTest {
         "100, 100"
     })
     void namesTheReleaseOfAVersionNumber(int version, String name) {
-        assertEquals(name, VersionText.of(version));
+        assertEquals(name, ReleaseName.of(version));
     }
 
     @Test

@@ -200,7 +200,7 @@ public final class BrokerGroup implements AutoCloseable {
     /** The confirmed offset in the last heartbeat of a member. */
     long reportedOffset(BrokerServer member, long id) {
         CommandHeader header =
-                new RegisterToControllerRequestHeader("Cluster", "group", id, member.address());
+                new RegisterToControllerRequestHeader("Cluster", "group", id, member.address(), 0);
         return call(
                 controllers,
                 RemotingCommand.request(RequestCode.GET_STORE_HISTORY, header),

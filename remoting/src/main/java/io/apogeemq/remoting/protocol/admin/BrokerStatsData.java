@@ -22,10 +22,7 @@ public record BrokerStatsData(
     }
 
     public static BrokerStatsData fromJson(byte[] body) {
-        return read(WireJson.object(body));
-    }
-
-    public static BrokerStatsData read(JsonObject in) {
+        JsonObject in = WireJson.object(body);
         return new BrokerStatsData(
                 BrokerStatsItem.read(in.objectOrEmpty("statsMinute")),
                 BrokerStatsItem.read(in.objectOrEmpty("statsHour")),

@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.admin;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -43,10 +42,10 @@ public record ConsumeMessageDirectlyRequestHeader(
     @Override
     public void write(HeaderWriter out) {
         out.put("consumerGroup", consumerGroup);
-        out.put("clientId", WireText.orAbsent(clientId));
-        out.put("msgId", WireText.orAbsent(msgId));
-        out.put("brokerName", WireText.orAbsent(brokerName));
-        out.put("topic", WireText.orAbsent(topic));
+        out.putUnlessEmpty("clientId", clientId);
+        out.putUnlessEmpty("msgId", msgId);
+        out.putUnlessEmpty("brokerName", brokerName);
+        out.putUnlessEmpty("topic", topic);
         out.put("topicSysFlag", topicSysFlag);
         out.put("groupSysFlag", groupSysFlag);
     }

@@ -68,9 +68,7 @@ public record ConsumeQueueEntries(
                 in.longOr("minQueueIndex", 0),
                 in.longOr("maxQueueIndex", 0),
                 in.arrayOrEmpty("queueData").toObjects(Entry::read),
-                in.has("subscriptionData")
-                        ? Optional.of(SubscriptionData.read(in.requireObject("subscriptionData")))
-                        : Optional.empty(),
+                in.optional("subscriptionData", SubscriptionData::read),
                 in.stringOr("filterData", ""));
     }
 

@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.admin;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -24,6 +23,6 @@ public record GetBrokerConfigResponseHeader(String version) // data version as J
 
     @Override
     public void write(HeaderWriter out) {
-        out.put("version", WireText.orAbsent(version));
+        out.putUnlessEmpty("version", version);
     }
 }

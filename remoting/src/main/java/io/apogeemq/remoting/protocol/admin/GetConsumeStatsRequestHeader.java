@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.admin;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -31,7 +30,7 @@ public record GetConsumeStatsRequestHeader(
     @Override
     public void write(HeaderWriter out) {
         out.put("consumerGroup", consumerGroup);
-        out.put("topic", WireText.orAbsent(topic));
-        out.put("topicList", WireText.orAbsent(topicList));
+        out.putUnlessEmpty("topic", topic);
+        out.putUnlessEmpty("topicList", topicList);
     }
 }

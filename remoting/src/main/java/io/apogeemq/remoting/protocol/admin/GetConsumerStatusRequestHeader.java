@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.admin;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -33,6 +32,6 @@ public record GetConsumerStatusRequestHeader(
     public void write(HeaderWriter out) {
         out.put("topic", topic);
         out.put("group", group);
-        out.put("clientAddr", WireText.orAbsent(clientId));
+        out.putUnlessEmpty("clientAddr", clientId);
     }
 }

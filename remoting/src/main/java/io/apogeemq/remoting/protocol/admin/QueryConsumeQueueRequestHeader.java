@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.admin;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -37,6 +36,6 @@ public record QueryConsumeQueueRequestHeader(
         out.put("queueId", queueId);
         out.put("index", index);
         out.put("count", count);
-        out.put("consumerGroup", WireText.orAbsent(consumerGroup));
+        out.putUnlessEmpty("consumerGroup", consumerGroup);
     }
 }

@@ -40,9 +40,7 @@ public record ResetOffsetRequestHeader(
         out.put("topic", topic);
         out.put("group", group);
         out.put("queueId", queueId);
-        if (offset != -1) {
-            out.put("offset", offset);
-        }
+        out.putUnless("offset", offset, -1);
         out.put("timestamp", timestamp);
         out.put("isForce", force);
     }

@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.admin;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -26,7 +25,7 @@ public record ResumeCheckHalfMessageRequestHeader(String topic, String msgId) //
 
     @Override
     public void write(HeaderWriter out) {
-        out.put("topic", WireText.orAbsent(topic));
+        out.putUnlessEmpty("topic", topic);
         out.put("msgId", msgId);
     }
 }

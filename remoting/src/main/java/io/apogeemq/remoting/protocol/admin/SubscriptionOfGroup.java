@@ -24,16 +24,11 @@ public record SubscriptionOfGroup(
     }
 
     public static SubscriptionOfGroup fromJson(byte[] body) {
-        return read(WireJson.object(body));
-    }
-
-    public static SubscriptionOfGroup read(JsonObject in) {
+        JsonObject in = WireJson.object(body);
         return new SubscriptionOfGroup(
                 in.stringOr("group", ""),
                 in.stringOr("topic", ""),
-                in.has("subscriptionData")
-                        ? Optional.of(SubscriptionData.read(in.requireObject("subscriptionData")))
-                        : Optional.empty());
+                in.optional("subscriptionData", SubscriptionData::read));
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.controller;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -36,9 +35,9 @@ public record CleanBrokerDataRequestHeader(
 
     @Override
     public void write(HeaderWriter out) {
-        out.put("clusterName", WireText.orAbsent(clusterName));
+        out.putUnlessEmpty("clusterName", clusterName);
         out.put("brokerName", brokerName);
-        out.put("brokerControllerIdsToClean", WireText.orAbsent(brokerControllerIdsToClean));
+        out.putUnlessEmpty("brokerControllerIdsToClean", brokerControllerIdsToClean);
         out.put("isCleanLivingBroker", isCleanLivingBroker);
     }
 }

@@ -59,14 +59,6 @@ public record ControllerHeartbeatRequestHeader(
         eligible = Set.copyOf(eligible);
     }
 
-    /** Of a broker that tells nothing about disks and eligible members. */
-    public ControllerHeartbeatRequestHeader(
-            BrokerHeartbeatRequestHeader broker,
-            Condition condition,
-            boolean waitsForSyncStateSet) {
-        this(broker, condition, waitsForSyncStateSet, Room.TIGHT, Set.of());
-    }
-
     public static ControllerHeartbeatRequestHeader read(HeaderFields in) {
         return new ControllerHeartbeatRequestHeader(
                 BrokerHeartbeatRequestHeader.read(in),

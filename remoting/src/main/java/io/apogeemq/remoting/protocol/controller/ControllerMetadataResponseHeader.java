@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.controller;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -41,8 +40,8 @@ public record ControllerMetadataResponseHeader(
     @Override
     public void write(HeaderWriter out) {
         out.put("group", group);
-        out.put("controllerLeaderId", WireText.orAbsent(controllerLeaderId));
-        out.put("controllerLeaderAddress", WireText.orAbsent(controllerLeaderAddress));
+        out.putUnlessEmpty("controllerLeaderId", controllerLeaderId);
+        out.putUnlessEmpty("controllerLeaderAddress", controllerLeaderAddress);
         out.put("isLeader", isLeader);
         out.put("peers", peers);
     }

@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.controller;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -35,11 +34,9 @@ public record ElectMasterRequestHeader(
 
     @Override
     public void write(HeaderWriter out) {
-        out.put("clusterName", WireText.orAbsent(clusterName));
+        out.putUnlessEmpty("clusterName", clusterName);
         out.put("brokerName", brokerName);
-        if (brokerId != NO_BROKER) {
-            out.put("brokerId", brokerId);
-        }
+        out.putUnless("brokerId", brokerId, NO_BROKER);
         out.put("designateElect", designateElect);
     }
 }

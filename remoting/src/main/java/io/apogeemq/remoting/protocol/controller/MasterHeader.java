@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.controller;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -49,19 +48,11 @@ public record MasterHeader(
 
     @Override
     public void write(HeaderWriter out) {
-        if (masterBrokerId != NO_VALUE) {
-            out.put("masterBrokerId", masterBrokerId);
-        }
-        out.put("masterAddress", WireText.orAbsent(masterAddress));
-        if (masterEpoch != NO_VALUE) {
-            out.put("masterEpoch", masterEpoch);
-        }
-        if (syncStateSetEpoch != NO_VALUE) {
-            out.put("syncStateSetEpoch", syncStateSetEpoch);
-        }
-        out.put("electionReason", WireText.orAbsent(reason.wireName()));
-        if (forcedEpoch != reason.latestForcedEpoch(masterEpoch)) {
-            out.put("forcedEpoch", forcedEpoch);
-        }
+        out.putUnless("masterBrokerId", masterBrokerId, NO_VALUE);
+        out.putUnlessEmpty("masterAddress", masterAddress);
+        out.putUnless("masterEpoch", masterEpoch, NO_VALUE);
+        out.putUnless("syncStateSetEpoch", syncStateSetEpoch, NO_VALUE);
+        out.putUnlessEmpty("electionReason", reason.wireName());
+        out.putUnless("forcedEpoch", forcedEpoch, reason.latestForcedEpoch(masterEpoch));
     }
 }

@@ -22,12 +22,6 @@ public record RegisterToControllerRequestHeader(
         Objects.requireNonNull(brokerAddress, "brokerAddress");
     }
 
-    /** As RocketMQ's brokers send it. */
-    public RegisterToControllerRequestHeader(
-            String clusterName, String brokerName, long brokerId, String brokerAddress) {
-        this(clusterName, brokerName, brokerId, brokerAddress, 0);
-    }
-
     public static RegisterToControllerRequestHeader read(HeaderFields in) {
         return new RegisterToControllerRequestHeader(
                 in.requireString("clusterName"),
@@ -43,8 +37,6 @@ public record RegisterToControllerRequestHeader(
         out.put("brokerName", brokerName);
         out.put("brokerId", brokerId);
         out.put("brokerAddress", brokerAddress);
-        if (generation != 0) {
-            out.put("generation", generation);
-        }
+        out.putUnless("generation", generation, 0);
     }
 }

@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.group;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -31,9 +30,7 @@ public record GetAllSubscriptionGroupRequestHeader(
     @Override
     public void write(HeaderWriter out) {
         out.put("groupSeq", groupSeq);
-        if (maxGroupNum != 0) {
-            out.put("maxGroupNum", maxGroupNum);
-        }
-        out.put("dataVersion", WireText.orAbsent(dataVersion));
+        out.putUnless("maxGroupNum", maxGroupNum, 0);
+        out.putUnlessEmpty("dataVersion", dataVersion);
     }
 }

@@ -21,10 +21,7 @@ public record GroupForbidden(String group, String topic, boolean readable) imple
     }
 
     public static GroupForbidden fromJson(byte[] body) {
-        return read(WireJson.object(body));
-    }
-
-    public static GroupForbidden read(JsonObject in) {
+        JsonObject in = WireJson.object(body);
         return new GroupForbidden(
                 in.requireString("group"),
                 in.requireString("topic"),

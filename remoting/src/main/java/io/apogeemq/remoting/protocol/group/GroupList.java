@@ -18,10 +18,7 @@ public record GroupList(List<String> groupList) implements JsonBody {
     }
 
     public static GroupList fromJson(byte[] body) {
-        return read(WireJson.object(body));
-    }
-
-    public static GroupList read(JsonObject in) {
+        JsonObject in = WireJson.object(body);
         return new GroupList(in.arrayOrEmpty("groupList").toStrings());
     }
 

@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.group;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -31,6 +30,6 @@ public record UpdateGroupForbiddenRequestHeader(String group, String topic, Stri
     public void write(HeaderWriter out) {
         out.put("group", group);
         out.put("topic", topic);
-        out.put("readable", WireText.orAbsent(readable));
+        out.putUnlessEmpty("readable", readable);
     }
 }

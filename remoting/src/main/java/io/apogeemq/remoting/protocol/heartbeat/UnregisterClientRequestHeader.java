@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.heartbeat;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -30,7 +29,7 @@ public record UnregisterClientRequestHeader(
     @Override
     public void write(HeaderWriter out) {
         out.put("clientID", clientId);
-        out.put("producerGroup", WireText.orAbsent(producerGroup));
-        out.put("consumerGroup", WireText.orAbsent(consumerGroup));
+        out.putUnlessEmpty("producerGroup", producerGroup);
+        out.putUnlessEmpty("consumerGroup", consumerGroup);
     }
 }

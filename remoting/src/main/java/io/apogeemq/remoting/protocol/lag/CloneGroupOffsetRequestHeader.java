@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.lag;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 
 /**
  * Header of CLONE_GROUP_OFFSET (314) and of PREVIEW_CLONE_OFFSET (30052).
@@ -28,7 +27,7 @@ public record CloneGroupOffsetRequestHeader(
     public void write(HeaderWriter out) {
         out.put("srcGroup", srcGroup);
         out.put("destGroup", destGroup);
-        out.put("topic", WireText.orAbsent(topic));
+        out.putUnlessEmpty("topic", topic);
         out.put("offline", offline);
     }
 }

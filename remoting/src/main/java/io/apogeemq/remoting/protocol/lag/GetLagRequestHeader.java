@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.lag;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 
 /**
  * Header of GET_LAG (30050). Answers come in pages, ordered by group and topic.
@@ -35,9 +34,9 @@ public record GetLagRequestHeader(String group, String topic, String afterGroup,
 
     @Override
     public void write(HeaderWriter out) {
-        out.put("group", WireText.orAbsent(group));
-        out.put("topic", WireText.orAbsent(topic));
-        out.put("afterGroup", WireText.orAbsent(afterGroup));
-        out.put("afterTopic", WireText.orAbsent(afterTopic));
+        out.putUnlessEmpty("group", group);
+        out.putUnlessEmpty("topic", topic);
+        out.putUnlessEmpty("afterGroup", afterGroup);
+        out.putUnlessEmpty("afterTopic", afterTopic);
     }
 }

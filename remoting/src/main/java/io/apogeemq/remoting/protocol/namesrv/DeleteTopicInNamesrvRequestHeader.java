@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.namesrv;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -28,6 +27,6 @@ public record DeleteTopicInNamesrvRequestHeader(
     @Override
     public void write(HeaderWriter out) {
         out.put("topic", topic);
-        out.put("clusterName", WireText.orAbsent(clusterName));
+        out.putUnlessEmpty("clusterName", clusterName);
     }
 }

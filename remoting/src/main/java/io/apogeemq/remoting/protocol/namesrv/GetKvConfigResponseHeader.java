@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.namesrv;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -23,6 +22,6 @@ public record GetKvConfigResponseHeader(String value) implements CommandHeader {
 
     @Override
     public void write(HeaderWriter out) {
-        out.put("value", WireText.orAbsent(value));
+        out.putUnlessEmpty("value", value);
     }
 }

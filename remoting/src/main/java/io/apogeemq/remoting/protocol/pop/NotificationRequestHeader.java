@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.pop;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 
 /**
  * Header of NOTIFICATION (200054): waits until a pop may find a message, and takes none.
@@ -43,8 +42,8 @@ public record NotificationRequestHeader(
         out.put("pollTime", pollTime);
         out.put("bornTime", bornTime);
         out.put("order", order);
-        out.put("attemptId", WireText.orAbsent(attemptId));
-        out.put("expType", WireText.orAbsent(expType));
-        out.put("exp", WireText.orAbsent(exp));
+        out.putUnlessEmpty("attemptId", attemptId);
+        out.putUnlessEmpty("expType", expType);
+        out.putUnlessEmpty("exp", exp);
     }
 }

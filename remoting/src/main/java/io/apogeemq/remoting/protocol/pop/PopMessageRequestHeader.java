@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 
 /**
  * Header of POP_MESSAGE (200050). The answer is SUCCESS with records, POLLING_TIMEOUT if there are none, or
@@ -77,10 +76,10 @@ public record PopMessageRequestHeader(
         out.put("pollTime", pollTime);
         out.put("bornTime", bornTime);
         out.put("initMode", initMode);
-        out.put("expType", WireText.orAbsent(expType));
-        out.put("exp", WireText.orAbsent(exp));
+        out.putUnlessEmpty("expType", expType);
+        out.putUnlessEmpty("exp", exp);
         out.put("order", order);
-        out.put("attemptId", WireText.orAbsent(attemptId));
+        out.putUnlessEmpty("attemptId", attemptId);
         if (hold) {
             out.put("hold", true);
         }

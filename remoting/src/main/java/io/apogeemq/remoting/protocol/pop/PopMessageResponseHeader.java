@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.pop;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 
 /**
  * Header of the reply to POP_MESSAGE (200050). {@link PoppedMessage} makes receipts of it.
@@ -50,8 +49,8 @@ public record PopMessageResponseHeader(
         out.put("invisibleTime", invisibleTime);
         out.put("reviveQid", reviveQid);
         out.put("restNum", restNum);
-        out.put("startOffsetInfo", WireText.orAbsent(startOffsetInfo));
-        out.put("msgOffsetInfo", WireText.orAbsent(msgOffsetInfo));
-        out.put("orderCountInfo", WireText.orAbsent(orderCountInfo));
+        out.putUnlessEmpty("startOffsetInfo", startOffsetInfo);
+        out.putUnlessEmpty("msgOffsetInfo", msgOffsetInfo);
+        out.putUnlessEmpty("orderCountInfo", orderCountInfo);
     }
 }

@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.pull;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -64,15 +63,11 @@ public record PullMessageRequestHeader(
         out.put("sysFlag", sysFlag);
         out.put("commitOffset", commitOffset);
         out.put("suspendTimeoutMillis", suspendTimeoutMillis);
-        out.put("subscription", WireText.orAbsent(subscription));
+        out.putUnlessEmpty("subscription", subscription);
         out.put("subVersion", subVersion);
-        out.put("expressionType", WireText.orAbsent(expressionType));
-        if (maxMsgBytes != Integer.MAX_VALUE) {
-            out.put("maxMsgBytes", maxMsgBytes);
-        }
-        if (requestSource != -1) {
-            out.put("requestSource", requestSource);
-        }
-        out.put("proxyFrowardClientId", WireText.orAbsent(proxyForwardClientId));
+        out.putUnlessEmpty("expressionType", expressionType);
+        out.putUnless("maxMsgBytes", maxMsgBytes, Integer.MAX_VALUE);
+        out.putUnless("requestSource", requestSource, -1);
+        out.putUnlessEmpty("proxyFrowardClientId", proxyForwardClientId);
     }
 }

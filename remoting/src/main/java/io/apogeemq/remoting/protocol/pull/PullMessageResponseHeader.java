@@ -38,13 +38,9 @@ public record PullMessageResponseHeader(
         out.put("nextBeginOffset", nextBeginOffset);
         out.put("minOffset", minOffset);
         out.put("maxOffset", maxOffset);
-        if (offsetDelta != 0) {
-            out.put("offsetDelta", offsetDelta);
-        }
+        out.putUnless("offsetDelta", offsetDelta, 0);
         out.put("topicSysFlag", topicSysFlag);
         out.put("groupSysFlag", groupSysFlag);
-        if (forbiddenType != 0) {
-            out.put("forbiddenType", forbiddenType);
-        }
+        out.putUnless("forbiddenType", forbiddenType, 0);
     }
 }

@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.query;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -46,6 +45,6 @@ public record QueryMessageRequestHeader(
         out.put("beginTimestamp", beginTimestamp);
         out.put("endTimestamp", endTimestamp);
         out.put("_UNIQUE_KEY_QUERY", uniqueKeyQuery);
-        out.put("indexType", WireText.orAbsent(indexType));
+        out.putUnlessEmpty("indexType", indexType);
     }
 }

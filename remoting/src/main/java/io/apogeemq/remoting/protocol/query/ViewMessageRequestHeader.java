@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.query;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -25,7 +24,7 @@ public record ViewMessageRequestHeader(
 
     @Override
     public void write(HeaderWriter out) {
-        out.put("topic", WireText.orAbsent(topic));
+        out.putUnlessEmpty("topic", topic);
         out.put("offset", offset);
     }
 }

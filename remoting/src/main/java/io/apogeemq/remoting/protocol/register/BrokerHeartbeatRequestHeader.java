@@ -49,23 +49,11 @@ public record BrokerHeartbeatRequestHeader(
         out.put("clusterName", clusterName);
         out.put("brokerAddr", brokerAddr);
         out.put("brokerName", brokerName);
-        if (brokerId != NO_VALUE) {
-            out.put("brokerId", brokerId);
-        }
-        if (epoch != NO_VALUE) {
-            out.put("epoch", epoch);
-        }
-        if (maxOffset != NO_VALUE) {
-            out.put("maxOffset", maxOffset);
-        }
-        if (confirmOffset != NO_VALUE) {
-            out.put("confirmOffset", confirmOffset);
-        }
-        if (heartbeatTimeoutMillis != NO_VALUE) {
-            out.put("heartbeatTimeoutMills", heartbeatTimeoutMillis);
-        }
-        if (electionPriority != NO_VALUE) {
-            out.put("electionPriority", electionPriority);
-        }
+        out.putUnless("brokerId", brokerId, NO_VALUE);
+        out.putUnless("epoch", epoch, NO_VALUE);
+        out.putUnless("maxOffset", maxOffset, NO_VALUE);
+        out.putUnless("confirmOffset", confirmOffset, NO_VALUE);
+        out.putUnless("heartbeatTimeoutMills", heartbeatTimeoutMillis, NO_VALUE);
+        out.putUnless("electionPriority", electionPriority, NO_VALUE);
     }
 }

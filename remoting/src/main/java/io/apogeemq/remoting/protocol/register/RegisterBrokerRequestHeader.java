@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.register;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -41,34 +40,6 @@ public record RegisterBrokerRequestHeader(
         Objects.requireNonNull(zoneName, "zoneName");
     }
 
-    /** Without the time of the start. */
-    public RegisterBrokerRequestHeader(
-            String brokerName,
-            String brokerAddr,
-            String clusterName,
-            String haServerAddr,
-            long brokerId,
-            long heartbeatTimeoutMillis,
-            boolean enableActingMaster,
-            boolean compressed,
-            int bodyCrc32,
-            String zoneName,
-            boolean allTopics) {
-        this(
-                brokerName,
-                brokerAddr,
-                clusterName,
-                haServerAddr,
-                brokerId,
-                heartbeatTimeoutMillis,
-                enableActingMaster,
-                compressed,
-                bodyCrc32,
-                zoneName,
-                allTopics,
-                UNKNOWN_START);
-    }
-
     public static RegisterBrokerRequestHeader read(HeaderFields in) {
         return new RegisterBrokerRequestHeader(
                 in.requireString("brokerName"),
@@ -92,18 +63,14 @@ public record RegisterBrokerRequestHeader(
         out.put("clusterName", clusterName);
         out.put("haServerAddr", haServerAddr);
         out.put("brokerId", brokerId);
-        if (heartbeatTimeoutMillis != NO_TIMEOUT) {
-            out.put("heartbeatTimeoutMillis", heartbeatTimeoutMillis);
-        }
+        out.putUnless("heartbeatTimeoutMillis", heartbeatTimeoutMillis, NO_TIMEOUT);
         out.put("enableActingMaster", enableActingMaster);
         out.put("compressed", compressed);
         out.put("bodyCrc32", bodyCrc32);
-        out.put("__ZONE_NAME", WireText.orAbsent(zoneName));
+        out.putUnlessEmpty("__ZONE_NAME", zoneName);
         if (allTopics) {
             out.put("allTopics", true);
         }
-        if (startMillis != UNKNOWN_START) {
-            out.put("startMillis", startMillis);
-        }
+        out.putUnless("startMillis", startMillis, UNKNOWN_START);
     }
 }

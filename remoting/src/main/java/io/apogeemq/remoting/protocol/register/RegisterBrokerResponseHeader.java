@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.register;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -26,7 +25,7 @@ public record RegisterBrokerResponseHeader(String haServerAddr, String masterAdd
 
     @Override
     public void write(HeaderWriter out) {
-        out.put("haServerAddr", WireText.orAbsent(haServerAddr));
-        out.put("masterAddr", WireText.orAbsent(masterAddr));
+        out.putUnlessEmpty("haServerAddr", haServerAddr);
+        out.putUnlessEmpty("masterAddr", masterAddr);
     }
 }

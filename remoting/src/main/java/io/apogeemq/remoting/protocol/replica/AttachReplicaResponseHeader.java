@@ -39,18 +39,6 @@ public record AttachReplicaResponseHeader(
         Objects.requireNonNull(haAddress, "haAddress");
     }
 
-    /** Of a master that takes no proof. */
-    public AttachReplicaResponseHeader(
-            int shared,
-            long logStart,
-            long logEnd,
-            int fileBytes,
-            String haAddress,
-            long ticket,
-            boolean isSynchronous) {
-        this(shared, logStart, logEnd, fileBytes, haAddress, ticket, isSynchronous, false);
-    }
-
     public static AttachReplicaResponseHeader read(HeaderFields in) {
         return new AttachReplicaResponseHeader(
                 in.requireInt("shared"),

@@ -14,7 +14,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 
 /**
  * Body of the reply to COPY_TABLES (30006): the tables that have changed.
@@ -83,19 +82,15 @@ public record ReplicaTables(
                 in.objectOrEmpty("deletedTopics").toMap(JsonValue::asString, JsonValue::asLong),
                 in.objectOrEmpty("nextOffsets")
                         .toMap(JsonValue::asString, ReplicaTables::readOffsets),
-                read(in, "topics", TopicConfigTable::read),
-                read(in, "groups", SubscriptionGroupTable::read),
-                read(in, "consumerOffsets", ConsumerOffsetTable::read),
-                read(in, "delayOffsets", DelayOffsetTable::read),
+                in.optional("topics", TopicConfigTable::read),
+                in.optional("groups", SubscriptionGroupTable::read),
+                in.optional("consumerOffsets", ConsumerOffsetTable::read),
+                in.optional("delayOffsets", DelayOffsetTable::read),
                 Timers.read(in.objectOrEmpty("timers")));
     }
 
     private static SortedMap<Integer, Long> readOffsets(JsonValue in) {
         return new TreeMap<>(in.asObject().toMap(JsonValue::asInt, JsonValue::asLong));
-    }
-
-    private static <T> Optional<T> read(JsonObject in, String name, Function<JsonObject, T> table) {
-        return in.has(name) ? Optional.of(table.apply(in.requireObject(name))) : Optional.empty();
     }
 
     @Override

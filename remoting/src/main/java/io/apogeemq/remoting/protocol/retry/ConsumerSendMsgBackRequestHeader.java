@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.retry;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -43,11 +42,9 @@ public record ConsumerSendMsgBackRequestHeader(
         out.put("offset", offset);
         out.put("group", group);
         out.put("delayLevel", delayLevel);
-        out.put("originMsgId", WireText.orAbsent(originMsgId));
-        out.put("originTopic", WireText.orAbsent(originTopic));
+        out.putUnlessEmpty("originMsgId", originMsgId);
+        out.putUnlessEmpty("originTopic", originTopic);
         out.put("unitMode", unitMode);
-        if (maxReconsumeTimes != -1) {
-            out.put("maxReconsumeTimes", maxReconsumeTimes);
-        }
+        out.putUnless("maxReconsumeTimes", maxReconsumeTimes, -1);
     }
 }

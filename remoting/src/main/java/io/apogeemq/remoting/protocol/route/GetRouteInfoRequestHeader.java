@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.route;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -32,7 +31,7 @@ public record GetRouteInfoRequestHeader(
     public void write(HeaderWriter out) {
         out.put("topic", topic);
         out.put("acceptStandardJsonOnly", acceptStandardJsonOnly);
-        out.put("__ZONE_NAME", WireText.orAbsent(zoneName));
+        out.putUnlessEmpty("__ZONE_NAME", zoneName);
         out.put("__ZONE_MODE", zoneMode);
     }
 }

@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.send;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -60,17 +59,17 @@ public record PushReplyMessageRequestHeader(
     public void write(HeaderWriter out) {
         out.put("producerGroup", producerGroup);
         out.put("topic", topic);
-        out.put("defaultTopic", WireText.orAbsent(defaultTopic));
+        out.putUnlessEmpty("defaultTopic", defaultTopic);
         out.put("defaultTopicQueueNums", defaultTopicQueueNums);
         out.put("queueId", queueId);
         out.put("sysFlag", sysFlag);
         out.put("bornTimestamp", bornTimestamp);
         out.put("flag", flag);
-        out.put("properties", WireText.orAbsent(properties));
+        out.putUnlessEmpty("properties", properties);
         out.put("reconsumeTimes", reconsumeTimes);
         out.put("unitMode", unitMode);
-        out.put("bornHost", WireText.orAbsent(bornHost));
-        out.put("storeHost", WireText.orAbsent(storeHost));
+        out.putUnlessEmpty("bornHost", bornHost);
+        out.putUnlessEmpty("storeHost", storeHost);
         out.put("storeTimestamp", storeTimestamp);
     }
 }

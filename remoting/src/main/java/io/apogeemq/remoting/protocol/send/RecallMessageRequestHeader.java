@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.send;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -29,7 +28,7 @@ public record RecallMessageRequestHeader(String producerGroup, String topic, Str
 
     @Override
     public void write(HeaderWriter out) {
-        out.put("producerGroup", WireText.orAbsent(producerGroup));
+        out.putUnlessEmpty("producerGroup", producerGroup);
         out.put("topic", topic);
         out.put("recallHandle", recallHandle);
     }

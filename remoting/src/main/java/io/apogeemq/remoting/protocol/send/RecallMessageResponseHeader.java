@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.send;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -28,7 +27,7 @@ public record RecallMessageResponseHeader(
 
     @Override
     public void write(HeaderWriter out) {
-        out.put("msgId", WireText.orAbsent(msgId));
-        out.put("MSG_REGION", WireText.orAbsent(regionId));
+        out.putUnlessEmpty("msgId", msgId);
+        out.putUnlessEmpty("MSG_REGION", regionId);
     }
 }

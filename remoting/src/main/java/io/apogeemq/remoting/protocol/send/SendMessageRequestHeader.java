@@ -4,7 +4,6 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -144,14 +143,12 @@ public record SendMessageRequestHeader(
         out.put("sysFlag", sysFlag);
         out.put("bornTimestamp", bornTimestamp);
         out.put("flag", flag);
-        out.put(PROPERTIES_V1, WireText.orAbsent(properties));
+        out.putUnlessEmpty(PROPERTIES_V1, properties);
         out.put("reconsumeTimes", reconsumeTimes);
         out.put("unitMode", unitMode);
-        if (maxReconsumeTimes != NO_LIMIT) {
-            out.put("maxReconsumeTimes", maxReconsumeTimes);
-        }
+        out.putUnless("maxReconsumeTimes", maxReconsumeTimes, NO_LIMIT);
         out.put("batch", batch);
-        out.put("bname", WireText.orAbsent(brokerName));
+        out.putUnlessEmpty("bname", brokerName);
     }
 
     private void writeV2(HeaderWriter out, String properties) {
@@ -163,13 +160,11 @@ public record SendMessageRequestHeader(
         out.put("f", sysFlag);
         out.put("g", bornTimestamp);
         out.put("h", flag);
-        out.put(PROPERTIES_V2, WireText.orAbsent(properties));
+        out.putUnlessEmpty(PROPERTIES_V2, properties);
         out.put("j", reconsumeTimes);
         out.put("k", unitMode);
-        if (maxReconsumeTimes != NO_LIMIT) {
-            out.put("l", maxReconsumeTimes);
-        }
+        out.putUnless("l", maxReconsumeTimes, NO_LIMIT);
         out.put("m", batch);
-        out.put("n", WireText.orAbsent(brokerName));
+        out.putUnlessEmpty("n", brokerName);
     }
 }

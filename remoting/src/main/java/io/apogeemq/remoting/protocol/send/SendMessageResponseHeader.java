@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.send;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -56,11 +55,11 @@ public record SendMessageResponseHeader(
             out.put("msgId", msgId);
             out.put("queueId", queueId);
             out.put("queueOffset", queueOffset);
-            out.put("transactionId", WireText.orAbsent(transactionId));
-            out.put("batchUniqId", WireText.orAbsent(batchUniqId));
-            out.put("recallHandle", WireText.orAbsent(recallHandle));
+            out.putUnlessEmpty("transactionId", transactionId);
+            out.putUnlessEmpty("batchUniqId", batchUniqId);
+            out.putUnlessEmpty("recallHandle", recallHandle);
         }
-        out.put("MSG_REGION", WireText.orAbsent(regionId));
+        out.putUnlessEmpty("MSG_REGION", regionId);
         out.put("TRACE_ON", traceOn);
     }
 }

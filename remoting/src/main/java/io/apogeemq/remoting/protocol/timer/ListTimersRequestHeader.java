@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.timer;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -29,7 +28,7 @@ public record ListTimersRequestHeader(String topic, long fromSecond, int most)
 
     @Override
     public void write(HeaderWriter out) {
-        out.put("topic", WireText.orAbsent(topic));
+        out.putUnlessEmpty("topic", topic);
         out.put("fromSecond", fromSecond);
         out.put("most", most);
     }

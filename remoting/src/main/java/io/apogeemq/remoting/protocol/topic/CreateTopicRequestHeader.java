@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.topic;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -48,14 +47,14 @@ public record CreateTopicRequestHeader(
     @Override
     public void write(HeaderWriter out) {
         out.put("topic", topic);
-        out.put("defaultTopic", WireText.orAbsent(defaultTopic));
+        out.putUnlessEmpty("defaultTopic", defaultTopic);
         out.put("readQueueNums", readQueueNums);
         out.put("writeQueueNums", writeQueueNums);
         out.put("perm", perm);
         out.put("topicFilterType", topicFilterType);
         out.put("topicSysFlag", topicSysFlag);
         out.put("order", order);
-        out.put("attributes", WireText.orAbsent(attributes));
+        out.putUnlessEmpty("attributes", attributes);
         out.put("force", force);
     }
 }

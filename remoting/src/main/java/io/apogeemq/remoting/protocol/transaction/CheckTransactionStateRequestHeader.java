@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.transaction;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -42,12 +41,12 @@ public record CheckTransactionStateRequestHeader(
 
     @Override
     public void write(HeaderWriter out) {
-        out.put("topic", WireText.orAbsent(topic));
+        out.putUnlessEmpty("topic", topic);
         out.put("tranStateTableOffset", tranStateTableOffset);
         out.put("commitLogOffset", commitLogOffset);
-        out.put("msgId", WireText.orAbsent(msgId));
-        out.put("transactionId", WireText.orAbsent(transactionId));
-        out.put("offsetMsgId", WireText.orAbsent(offsetMsgId));
-        out.put("bname", WireText.orAbsent(brokerName));
+        out.putUnlessEmpty("msgId", msgId);
+        out.putUnlessEmpty("transactionId", transactionId);
+        out.putUnlessEmpty("offsetMsgId", offsetMsgId);
+        out.putUnlessEmpty("bname", brokerName);
     }
 }

@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.transaction;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
-import io.apogeemq.remoting.protocol.WireText;
 import java.util.Objects;
 
 /**
@@ -52,13 +51,13 @@ public record EndTransactionRequestHeader(
 
     @Override
     public void write(HeaderWriter out) {
-        out.put("topic", WireText.orAbsent(topic));
+        out.putUnlessEmpty("topic", topic);
         out.put("producerGroup", producerGroup);
         out.put("tranStateTableOffset", tranStateTableOffset);
         out.put("commitLogOffset", commitLogOffset);
         out.put("commitOrRollback", commitOrRollback);
         out.put("fromTransactionCheck", fromTransactionCheck);
         out.put("msgId", msgId);
-        out.put("transactionId", WireText.orAbsent(transactionId));
+        out.putUnlessEmpty("transactionId", transactionId);
     }
 }

@@ -23,14 +23,8 @@ public record AclRequestHeader(String subject, String policyType, String resourc
 
     @Override
     public void write(HeaderWriter out) {
-        if (!subject.isEmpty()) {
-            out.put("subject", subject);
-        }
-        if (!policyType.isEmpty()) {
-            out.put("policyType", policyType);
-        }
-        if (!resource.isEmpty()) {
-            out.put("resource", resource);
-        }
+        out.putUnlessEmpty("subject", subject);
+        out.putUnlessEmpty("policyType", policyType);
+        out.putUnlessEmpty("resource", resource);
     }
 }

@@ -26,8 +26,6 @@ public record ExplainAccessRequestHeader(
         out.put("username", username);
         out.put("action", action);
         out.put("resource", resource);
-        if (!sourceIp.isEmpty()) {
-            out.put("sourceIp", sourceIp);
-        }
+        out.putUnlessEmpty("sourceIp", sourceIp);
     }
 }

@@ -17,11 +17,7 @@ public record ListAclsRequestHeader(String subjectFilter, String resourceFilter)
 
     @Override
     public void write(HeaderWriter out) {
-        if (!subjectFilter.isEmpty()) {
-            out.put("subjectFilter", subjectFilter);
-        }
-        if (!resourceFilter.isEmpty()) {
-            out.put("resourceFilter", resourceFilter);
-        }
+        out.putUnlessEmpty("subjectFilter", subjectFilter);
+        out.putUnlessEmpty("resourceFilter", resourceFilter);
     }
 }

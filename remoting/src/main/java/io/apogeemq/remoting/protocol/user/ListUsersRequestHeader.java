@@ -17,8 +17,6 @@ public record ListUsersRequestHeader(String filter) implements CommandHeader {
 
     @Override
     public void write(HeaderWriter out) {
-        if (!filter.isEmpty()) {
-            out.put("filter", filter);
-        }
+        out.putUnlessEmpty("filter", filter);
     }
 }

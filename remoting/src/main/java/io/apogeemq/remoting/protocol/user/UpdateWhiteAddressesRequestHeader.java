@@ -21,8 +21,6 @@ public record UpdateWhiteAddressesRequestHeader(String globalWhiteAddrs, String 
     @Override
     public void write(HeaderWriter out) {
         out.put("globalWhiteAddrs", globalWhiteAddrs);
-        if (!aclFileFullPath.isEmpty()) {
-            out.put("aclFileFullPath", aclFileFullPath);
-        }
+        out.putUnlessEmpty("aclFileFullPath", aclFileFullPath);
     }
 }

@@ -15,8 +15,6 @@ public record UserRequestHeader(String username) implements CommandHeader {
 
     @Override
     public void write(HeaderWriter out) {
-        if (!username.isEmpty()) {
-            out.put("username", username);
-        }
+        out.putUnlessEmpty("username", username);
     }
 }
