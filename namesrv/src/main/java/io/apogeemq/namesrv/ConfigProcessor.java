@@ -40,12 +40,7 @@ final class ConfigProcessor {
         live.config()
                 .effective()
                 .forEach((key, value) -> text.append(key).append('=').append(value).append('\n'));
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS,
-                        null,
-                        null,
-                        text.toString().getBytes(StandardCharsets.UTF_8)));
+        reply.succeed(null, text.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     /** UPDATE_NAMESRV_CONFIG (318). */

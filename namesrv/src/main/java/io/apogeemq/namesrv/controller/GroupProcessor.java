@@ -9,9 +9,7 @@ import io.apogeemq.namesrv.controller.model.RegisterBroker;
 import io.apogeemq.namesrv.controller.model.RemoveBrokers;
 import io.apogeemq.namesrv.controller.raft.Consensus;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.controller.AlterSyncStateSetRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ApplyBrokerIdRequestHeader;
@@ -82,7 +80,7 @@ final class GroupProcessor {
             heartbeats.onHeartbeat(header, reply.connection());
         }
         if (!reply.isWanted()) {
-            succeed(reply, MasterHeader.NONE, null); // not sent, but counted in the metrics
+            reply.succeed(MasterHeader.NONE); // not sent, but counted in the metrics
             return;
         }
         read(
@@ -96,15 +94,15 @@ final class GroupProcessor {
                     boolean isElecting = elections.isRunning(brokerName);
                     // Read after that: an election may have ended since the state was confirmed.
                     Optional<BrokerGroup> group = raft.state().group(brokerName);
-                    boolean isDecided = group.isPresent() && !isElecting;
-                    succeed(
-                            reply,
-                            isDecided
-                                    ? new ControllerHeartbeatResponseHeader(
-                                            GroupAnswers.master(group.get()),
-                                            elections.canHandOver(group.get()))
-                                    : MasterHeader.NONE,
-                            isDecided ? GroupAnswers.inSync(group.get()) : null);
+                    if (group.isEmpty() || isElecting) {
+                        reply.succeed(MasterHeader.NONE);
+                        return;
+                    }
+                    reply.succeed(
+                            new ControllerHeartbeatResponseHeader(
+                                    GroupAnswers.master(group.get()),
+                                    elections.canHandOver(group.get())),
+                            GroupAnswers.inSync(group.get()).toJson());
                 });
     }
 
@@ -138,15 +136,13 @@ final class GroupProcessor {
         read(
                 reply,
                 state ->
-                        succeed(
-                                reply,
+                        reply.succeed(
                                 new NextBrokerIdResponseHeader(
                                         header.clusterName(),
                                         header.brokerName(),
                                         state.group(header.brokerName())
                                                 .map(BrokerGroup::nextId)
-                                                .orElse(BrokerGroup.FIRST_ID)),
-                                null));
+                                                .orElse(BrokerGroup.FIRST_ID))));
     }
 
     /** CONTROLLER_APPLY_BROKER_ID (1013). */
@@ -161,10 +157,8 @@ final class GroupProcessor {
                                 header.appliedBrokerId(),
                                 text("registerCheckCode", header.registerCheckCode()))),
                 answer ->
-                        succeed(
-                                reply,
-                                new BrokerNameHeader(header.clusterName(), header.brokerName()),
-                                null));
+                        reply.succeed(
+                                new BrokerNameHeader(header.clusterName(), header.brokerName())));
     }
 
     /** GET_STORE_HISTORY (30040). */
@@ -174,15 +168,13 @@ final class GroupProcessor {
                 reply,
                 state -> {
                     requireFreeId(header);
-                    succeed(
-                            reply,
+                    reply.succeed(
                             state.group(header.brokerName())
                                     .map(
                                             it ->
                                                     GroupAnswers.history(
                                                             it, header.brokerId(), heartbeats))
-                                    .orElse(StoreHistoryHeader.NONE),
-                            null);
+                                    .orElse(StoreHistoryHeader.NONE));
                 });
     }
 
@@ -227,11 +219,10 @@ final class GroupProcessor {
                 raft.submit(registration),
                 answer -> {
                     BrokerGroup group = answer.group().orElseThrow();
-                    succeed(
-                            reply,
+                    reply.succeed(
                             new RegisterToControllerResponseHeader(
                                     header.clusterName(), brokerName, GroupAnswers.master(group)),
-                            GroupAnswers.inSync(group));
+                            GroupAnswers.inSync(group).toJson());
                 });
     }
 
@@ -323,10 +314,9 @@ final class GroupProcessor {
                                 live)),
                 answer -> {
                     SyncStateSet now = GroupAnswers.inSync(answer.group().orElseThrow());
-                    succeed(
-                            reply,
+                    reply.succeed(
                             out -> out.put("newSyncStateSetEpoch", now.syncStateSetEpoch()),
-                            now);
+                            now.toJson());
                 });
     }
 
@@ -346,7 +336,7 @@ final class GroupProcessor {
                                                             "broker '"
                                                                     + brokerName
                                                                     + "' is unknown"));
-                    succeed(reply, GroupAnswers.master(group), GroupAnswers.inSync(group));
+                    reply.succeed(GroupAnswers.master(group), GroupAnswers.inSync(group).toJson());
                 });
     }
 
@@ -365,7 +355,7 @@ final class GroupProcessor {
                                                         brokerName,
                                                         GroupAnswers.replicas(group, heartbeats)));
                     }
-                    succeed(reply, null, new SyncStateData(groups));
+                    reply.succeedWith(new SyncStateData(groups));
                 });
     }
 
@@ -389,7 +379,7 @@ final class GroupProcessor {
                             "brokers removed by an operator broker={} ids={}",
                             header.brokerName(),
                             header.brokerControllerIdsToClean());
-                    succeed(reply, null, null);
+                    reply.succeed();
                 });
     }
 
@@ -454,14 +444,6 @@ final class GroupProcessor {
                             fail(reply, failure);
                             return null;
                         });
-    }
-
-    private static void succeed(Reply reply, CommandHeader header, JsonBody body) {
-        reply.send(
-                body == null
-                        ? RemotingCommand.response(ResponseCode.SUCCESS, null, header)
-                        : RemotingCommand.response(
-                                ResponseCode.SUCCESS, null, header, body.toJson()));
     }
 
     private static void fail(Reply reply, Throwable failure) {

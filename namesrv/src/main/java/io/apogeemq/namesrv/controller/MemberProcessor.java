@@ -79,6 +79,6 @@ final class MemberProcessor {
                         members.getOrDefault(leader, ""),
                         raft.isLeading(),
                         peers.toString());
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, header));
+        reply.succeed(header);
     }
 }

@@ -40,7 +40,7 @@ public final class KvProcessor {
         requireText("key", header.key());
         change(() -> configs.put(header.namespace(), header.key(), header.value()));
         log.info("kv config set namespace={} key={}", header.namespace(), header.key());
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+        reply.succeed();
     }
 
     /** GET_KV_CONFIG (101). */
@@ -67,7 +67,7 @@ public final class KvProcessor {
         KvKeyHeader header = KvKeyHeader.read(request.fields());
         change(() -> configs.delete(header.namespace(), header.key()));
         log.info("kv config deleted namespace={} key={}", header.namespace(), header.key());
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+        reply.succeed();
     }
 
     /** GET_KVLIST_BY_NAMESPACE (219). */

@@ -1,6 +1,5 @@
 package io.apogeemq.namesrv.route;
 
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
 import io.apogeemq.remoting.protocol.namesrv.BrokerMemberGroup;
@@ -26,8 +25,7 @@ public final class ClusterProcessor {
 
     /** GET_BROKER_CLUSTER_INFO (106). */
     public void clusterInfo(RemotingCommand request, Reply reply) {
-        byte[] body = routes.snapshot().clusterInfo().toJson();
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, body));
+        reply.succeedWith(routes.snapshot().clusterInfo());
     }
 
     /** GET_BROKER_MEMBER_GROUP (901); an unknown group has no members. */
@@ -38,8 +36,7 @@ public final class ClusterProcessor {
                         .group(header.brokerName())
                         .map(group -> group.data().brokerAddrs())
                         .orElseGet(TreeMap::new);
-        byte[] body =
-                new BrokerMemberGroup(header.clusterName(), header.brokerName(), members).toJson();
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, body));
+        reply.succeedWith(
+                new BrokerMemberGroup(header.clusterName(), header.brokerName(), members));
     }
 }

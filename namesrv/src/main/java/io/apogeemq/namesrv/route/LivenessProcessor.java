@@ -28,7 +28,7 @@ public final class LivenessProcessor {
     public void heartbeat(RemotingCommand request, Reply reply) {
         BrokerHeartbeatRequestHeader header = BrokerHeartbeatRequestHeader.read(request.fields());
         liveness.heard(new BrokerAddress(header.clusterName(), header.brokerAddr()));
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+        reply.succeed();
     }
 
     /** QUERY_DATA_VERSION (322): whether the broker has to register its topics again. */
@@ -50,12 +50,8 @@ public final class LivenessProcessor {
                         .isPresent();
         QueryDataVersionResponseHeader answer =
                 new QueryDataVersionResponseHeader(!isUpToDate, true);
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS,
-                        null,
-                        answer,
-                        known.map(broker -> broker.dataVersion().toJson())
-                                .orElseGet(() -> new byte[0])));
+        reply.succeed(
+                answer,
+                known.map(broker -> broker.dataVersion().toJson()).orElseGet(() -> new byte[0]));
     }
 }

@@ -1,6 +1,7 @@
 package io.apogeemq.namesrv.route;
 
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.namesrv.kv.KvConfigs;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -40,12 +41,7 @@ public final class RegisterProcessor {
     private final KvConfigs configs;
     private final Supplier<RouteRules> rules;
     private final LifeCheck lifeCheck;
-    private final Clock clock;
-
-    // written by: registry
-    private boolean hasWarned;
-    private long lastWarnNanos;
-    private int suppressedWarnings;
+    private final LogThrottle warnings;
 
     public RegisterProcessor(
             RouteTable routes,
@@ -57,7 +53,7 @@ public final class RegisterProcessor {
         this.configs = configs;
         this.rules = rules;
         this.lifeCheck = lifeCheck;
-        this.clock = clock;
+        this.warnings = new LogThrottle(WARN_PAUSE, clock);
     }
 
     /** REGISTER_BROKER (103). */
@@ -139,7 +135,7 @@ public final class RegisterProcessor {
             reply.send(answer(accepted));
         } else if (outcome instanceof RegistrationOutcome.Superseded superseded) {
             warn(broker, superseded.holder());
-            reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, CommandHeader.EMPTY));
+            reply.succeed(CommandHeader.EMPTY);
         } else if (outcome instanceof RegistrationOutcome.Incomplete) {
             reply.fail(
                     ResponseCode.SYSTEM_ERROR,
@@ -242,9 +238,8 @@ public final class RegisterProcessor {
 
     /** Rate limited: a rejected broker retries every few seconds. */
     private void warn(Registration broker, String holder) {
-        long now = clock.nanoTime();
-        if (hasWarned && now - lastWarnNanos < WARN_PAUSE.toNanos()) {
-            suppressedWarnings++;
+        long suppressed = warnings.pass();
+        if (suppressed == LogThrottle.SUPPRESSED) {
             return;
         }
         log.warn(
@@ -254,10 +249,7 @@ public final class RegisterProcessor {
                 broker.brokerId(),
                 broker.address().address(),
                 holder,
-                suppressedWarnings);
-        hasWarned = true;
-        lastWarnNanos = now;
-        suppressedWarnings = 0;
+                suppressed);
     }
 
     private RemotingCommand answer(RegistrationOutcome.Accepted accepted) {
@@ -286,6 +278,6 @@ public final class RegisterProcessor {
                     header.brokerId(),
                     header.brokerAddr());
         }
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+        reply.succeed();
     }
 }

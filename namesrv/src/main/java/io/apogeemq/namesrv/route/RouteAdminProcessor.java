@@ -54,7 +54,7 @@ public final class RouteAdminProcessor {
                 DeleteTopicInNamesrvRequestHeader.read(request.fields());
         if (reply.rights()
                 .isPublic()) { // it had no route; a newer one is not this sender's to delete
-            reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+            reply.succeed();
             return;
         }
         routes.deleteTopic(header.topic(), header.clusterName());
@@ -62,7 +62,7 @@ public final class RouteAdminProcessor {
                 "deletion of a topic requested topic={} cluster={}",
                 header.topic(),
                 header.clusterName());
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+        reply.succeed();
     }
 
     /** REGISTER_TOPIC_IN_NAMESRV (217). */
@@ -88,29 +88,21 @@ public final class RouteAdminProcessor {
                             + "' does not fit; raise the heap of this name server (-Xmx)");
         }
         log.debug("topic registered topic={} brokers={}", topic, queues.size());
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+        reply.succeed();
     }
 
     /** WIPE_WRITE_PERM_OF_BROKER (205). */
     public void wipeWritePermission(RemotingCommand request, Reply reply) {
         String brokerName = WritePermRequestHeader.read(request.fields()).brokerName();
         int topics = setClosedForWriting(brokerName, true);
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS,
-                        null,
-                        new WipeWritePermOfBrokerResponseHeader(topics)));
+        reply.succeed(new WipeWritePermOfBrokerResponseHeader(topics));
     }
 
     /** ADD_WRITE_PERM_OF_BROKER (327). */
     public void addWritePermission(RemotingCommand request, Reply reply) {
         String brokerName = WritePermRequestHeader.read(request.fields()).brokerName();
         int topics = setClosedForWriting(brokerName, false);
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS,
-                        null,
-                        new AddWritePermOfBrokerResponseHeader(topics)));
+        reply.succeed(new AddWritePermOfBrokerResponseHeader(topics));
     }
 
     private int setClosedForWriting(String brokerName, boolean closed) {

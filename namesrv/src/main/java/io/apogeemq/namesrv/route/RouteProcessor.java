@@ -66,7 +66,7 @@ public final class RouteProcessor implements RequestProcessor {
         } else {
             body = RouteJson.of(topic, snapshot, view, wantsStandardJson);
         }
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, body));
+        reply.succeed(null, body);
     }
 
     /** Whether routes are held back while brokers register. */

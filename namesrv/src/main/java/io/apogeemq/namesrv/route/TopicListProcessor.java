@@ -64,7 +64,7 @@ public final class TopicListProcessor {
                         .findFirst()
                         .map(BrokerGroup::someAddress)
                         .orElse("");
-        send(reply, new TopicList(new ArrayList<>(names), someBroker));
+        reply.succeedWith(new TopicList(new ArrayList<>(names), someBroker));
     }
 
     /** GET_UNIT_TOPIC_LIST (311). */
@@ -99,10 +99,6 @@ public final class TopicListProcessor {
     }
 
     private void answer(Reply reply, Predicate<TopicPlacement> wanted) {
-        send(reply, TopicList.of(routes.snapshot().topicNames(wanted)));
-    }
-
-    private static void send(Reply reply, TopicList list) {
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, list.toJson()));
+        reply.succeedWith(TopicList.of(routes.snapshot().topicNames(wanted)));
     }
 }

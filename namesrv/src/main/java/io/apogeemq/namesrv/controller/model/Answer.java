@@ -29,9 +29,7 @@ public record Answer(int code, String remark, Optional<BrokerGroup> group) imple
         return new Answer(
                 in.requireInt("code"),
                 in.requireString("remark"),
-                in.has("group")
-                        ? Optional.of(BrokerGroup.read(in.requireObject("group")))
-                        : Optional.empty());
+                in.optional("group", BrokerGroup::read));
     }
 
     @Override

@@ -11,43 +11,32 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 
 /** The calls between members, by their names on the wire. */
 enum RaftCall {
-    VOTE {
-        @Override
-        CompletableFuture<? extends MessageLite> serve(
-                RaftServer server, Newcomer newcomer, byte[] request) throws IOException {
-            return CompletableFuture.completedFuture(
-                    server.requestVote(RequestVoteRequestProto.parseFrom(request)));
-        }
-    },
-    APPEND {
-        @Override
-        CompletableFuture<? extends MessageLite> serve(
-                RaftServer server, Newcomer newcomer, byte[] request) throws IOException {
-            var entries = AppendEntriesRequestProto.parseFrom(request);
-            newcomer.onAppend(entries);
-            return server.appendEntriesAsync(entries);
-        }
-    },
-    SNAPSHOT {
-        @Override
-        CompletableFuture<? extends MessageLite> serve(
-                RaftServer server, Newcomer newcomer, byte[] request) throws IOException {
-            return CompletableFuture.completedFuture(
-                    server.installSnapshot(InstallSnapshotRequestProto.parseFrom(request)));
-        }
-    },
-    START_ELECTION {
-        @Override
-        CompletableFuture<? extends MessageLite> serve(
-                RaftServer server, Newcomer newcomer, byte[] request) throws IOException {
-            return CompletableFuture.completedFuture(
-                    server.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(request)));
-        }
-    };
+    VOTE,
+    APPEND,
+    SNAPSHOT,
+    START_ELECTION;
 
     /** Passes the request to this member's server and returns the response. */
-    abstract CompletableFuture<? extends MessageLite> serve(
-            RaftServer server, Newcomer newcomer, byte[] request) throws IOException;
+    CompletableFuture<? extends MessageLite> serve(
+            RaftServer server, Newcomer newcomer, byte[] request) throws IOException {
+        return switch (this) {
+            case VOTE ->
+                    CompletableFuture.completedFuture(
+                            server.requestVote(RequestVoteRequestProto.parseFrom(request)));
+            case APPEND -> {
+                var entries = AppendEntriesRequestProto.parseFrom(request);
+                newcomer.onAppend(entries);
+                yield server.appendEntriesAsync(entries);
+            }
+            case SNAPSHOT ->
+                    CompletableFuture.completedFuture(
+                            server.installSnapshot(InstallSnapshotRequestProto.parseFrom(request)));
+            case START_ELECTION ->
+                    CompletableFuture.completedFuture(
+                            server.startLeaderElection(
+                                    StartLeaderElectionRequestProto.parseFrom(request)));
+        };
+    }
 
     boolean isFromLeader() {
         return this != VOTE;

@@ -6,7 +6,6 @@ import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.controller.RaftMessageRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
@@ -117,9 +116,7 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
                             newcomer.isNew(),
                             roster.members(),
                             config.peers());
-            reply.send(
-                    RemotingCommand.response(
-                            ResponseCode.SUCCESS, null, null, WireJson.bytes(status)));
+            reply.succeedWith(status);
         } else {
             serveCall(receiver, request, reply);
         }
@@ -160,12 +157,7 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
                     .whenComplete(
                             (response, failure) -> {
                                 if (failure == null) {
-                                    reply.send(
-                                            RemotingCommand.response(
-                                                    ResponseCode.SUCCESS,
-                                                    null,
-                                                    null,
-                                                    response.toByteArray()));
+                                    reply.succeed(null, response.toByteArray());
                                 } else {
                                     reply.fail(ResponseCode.SYSTEM_ERROR, failure.toString());
                                 }
