@@ -111,7 +111,7 @@ public final class ClientConnections implements AutoCloseable {
                         loops,
                         BrokerRequests.table(members, replies, clock),
                         new NewConnections());
-        this.signing = client.signingWith(credentials);
+        this.signing = from.caller.orElseGet(() -> client.signingWith(credentials));
         this.nameServers = new NameServers(list, signing, requestTimeout, clock);
         this.routes =
                 new RouteCache(
@@ -397,6 +397,7 @@ public final class ClientConnections implements AutoCloseable {
         private Duration routeRefresh = Duration.ofSeconds(30);
         private Duration heartbeatInterval = Duration.ofSeconds(30);
         private Clock clock = Clock.SYSTEM;
+        private Optional<Caller> caller = Optional.empty();
 
         private Builder() {}
 
@@ -483,6 +484,12 @@ public final class ClientConnections implements AutoCloseable {
         /** Another clock, for tests. */
         public Builder clock(Clock source) {
             clock = requireNonNull(source, "source");
+            return this;
+        }
+
+        /** Sends all requests another way than over sockets, for the simulation. */
+        Builder caller(Caller other) {
+            caller = Optional.of(other);
             return this;
         }
 

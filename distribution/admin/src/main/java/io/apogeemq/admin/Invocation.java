@@ -5,13 +5,15 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -88,6 +90,21 @@ public final class Invocation implements AutoCloseable {
         return admin;
     }
 
+    /** Makes the command use this client, and its clock. */
+    void use(AdminClient client) {
+        admin = client;
+    }
+
+    /** The clock of {@link #admin}. */
+    public Clock clock() {
+        return admin().connections().clock();
+    }
+
+    /** Waits by that clock. */
+    public void pause(long nanos) {
+        clock().awaitEnd(new CompletableFuture<>(), Duration.ofNanos(nanos));
+    }
+
     /** Gives further connections what those of {@link #admin} have. */
     public void secure(ClientConnections.Builder connections) {
         connections.credentials(credentials());
@@ -157,7 +174,7 @@ public final class Invocation implements AutoCloseable {
     public <T> T await(Supplier<T> state, Predicate<T> isDone, Function<T, String> progress) {
         long pause = MIN_PAUSE_NANOS;
         while (true) {
-            LockSupport.parkNanos(pause);
+            pause(pause);
             T now = state.get();
             if (isDone.test(now)) {
                 return now;

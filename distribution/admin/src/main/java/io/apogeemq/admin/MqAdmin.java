@@ -1,6 +1,7 @@
 package io.apogeemq.admin;
 
 import io.apogeemq.admin.output.EscapingOutput;
+import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.NoNameServerException;
 import io.apogeemq.common.error.MqException;
 import java.io.FileDescriptor;
@@ -28,6 +29,7 @@ public final class MqAdmin {
     private final PrintStream out;
     private final PrintStream err;
     private final Map<String, String> environment;
+    private Optional<AdminClient> client = Optional.empty();
 
     private MqAdmin(
             CommandTable table, PrintStream out, PrintStream err, Map<String, String> environment) {
@@ -50,6 +52,14 @@ public final class MqAdmin {
     public static int run(
             String[] args, PrintStream out, PrintStream err, Map<String, String> environment) {
         return new MqAdmin(CommandTable.complete(), out, err, environment).run(args);
+    }
+
+    /** The same with the caller's client, for the simulation. */
+    static int run(
+            String[] args, PrintStream out, Map<String, String> environment, AdminClient client) {
+        var program = new MqAdmin(CommandTable.complete(), out, out, environment);
+        program.client = Optional.of(client);
+        return program.run(args);
     }
 
     private static PrintStream utf8(FileDescriptor descriptor) {
@@ -109,6 +119,7 @@ public final class MqAdmin {
         Optional<Identity> identity = Optional.empty();
         try (Invocation call = read(command, options, words)) {
             identity = Optional.of(call.identity());
+            client.ifPresent(call::use);
             command.action().accept(call);
             return call.exitCode();
         } catch (UsageProblem e) {

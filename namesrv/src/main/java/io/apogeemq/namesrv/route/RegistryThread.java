@@ -3,6 +3,7 @@ package io.apogeemq.namesrv.route;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -22,11 +23,20 @@ public final class RegistryThread implements Executor, AutoCloseable {
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
 
     private final AtomicInteger queued = new AtomicInteger();
-    private final ScheduledThreadPoolExecutor thread;
+    private final ScheduledExecutorService thread;
 
     /** The thread starts with the first task. */
     public RegistryThread() {
-        thread =
+        this(newThread());
+    }
+
+    /** Runs on the single thread of this executor, and closes it. */
+    public RegistryThread(ScheduledExecutorService thread) {
+        this.thread = thread;
+    }
+
+    private static ScheduledExecutorService newThread() {
+        var thread =
                 new ScheduledThreadPoolExecutor(
                         1,
                         task -> {
@@ -35,6 +45,7 @@ public final class RegistryThread implements Executor, AutoCloseable {
                             return worker;
                         });
         thread.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
+        return thread;
     }
 
     /**

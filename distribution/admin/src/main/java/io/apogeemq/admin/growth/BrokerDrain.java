@@ -78,7 +78,7 @@ public final class BrokerDrain {
         int sole = new SoleTopics(session, drained, target).expansions().size();
         session.report().say("Topics that are nowhere else: " + sole);
         return GrowthPlan.of(
-                        NAME, GrowthPlan.WHOLE_BROKER, System.currentTimeMillis(), List.of(drained))
+                        NAME, GrowthPlan.WHOLE_BROKER, session.clock().millis(), List.of(drained))
                 .withNote(Drain.TARGET, target);
     }
 

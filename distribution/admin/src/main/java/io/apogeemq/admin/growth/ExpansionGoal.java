@@ -54,7 +54,10 @@ record ExpansionGoal(
 
         GrowthPlan plan =
                 GrowthPlan.of(
-                        TopicExpand.NAME, topic, System.currentTimeMillis(), List.copyOf(taking));
+                        TopicExpand.NAME,
+                        topic,
+                        brokers.admin().connections().clock().millis(),
+                        List.copyOf(taking));
         for (Map.Entry<String, QueueChange> change : changes.entrySet()) {
             plan =
                     plan.withNote(

@@ -2,7 +2,6 @@ package io.apogeemq.admin.growth;
 
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.client.error.ClientException;
-import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
@@ -251,7 +250,7 @@ final class Move implements Operation {
         startCopying(session.options().rate());
         Deadline round;
         do {
-            round = Deadline.after(SHORT_ROUND, Clock.SYSTEM);
+            round = Deadline.after(SHORT_ROUND, session.clock());
             TopicWork now = brokers.topic(source, topic);
             recorded.await(() -> copying.behind(now));
         } while (round.hasPassed());

@@ -11,7 +11,6 @@ import io.apogeemq.remoting.json.JsonOut;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -68,8 +67,8 @@ public final class Report {
         var timeLeft = new TimeLeft();
         Duration pause = MIN_PAUSE;
         Duration reportInterval = MIN_REPORT_INTERVAL;
-        Deadline report = Deadline.after(reportInterval, Clock.SYSTEM);
-        Deadline patience = Deadline.after(PATIENCE, Clock.SYSTEM);
+        Deadline report = Deadline.after(reportInterval, clock());
+        Deadline patience = Deadline.after(PATIENCE, clock());
         while (true) {
             String words;
             try {
@@ -77,10 +76,10 @@ public final class Report {
                 if (now.isNothing()) {
                     return;
                 }
-                patience = Deadline.after(PATIENCE, Clock.SYSTEM);
+                patience = Deadline.after(PATIENCE, clock());
                 words =
                         now.words()
-                                + timeLeft.estimate(Clock.SYSTEM.nanoTime(), now.count())
+                                + timeLeft.estimate(clock().nanoTime(), now.count())
                                         .map(time -> "; about " + TimeLeft.words(time) + " left")
                                         .orElse("");
             } catch (ClientException e) {
@@ -96,7 +95,7 @@ public final class Report {
             if (report.hasPassed()) {
                 say("  " + words);
                 reportInterval = min(reportInterval.multipliedBy(2), MAX_REPORT_INTERVAL);
-                report = Deadline.after(reportInterval, Clock.SYSTEM);
+                report = Deadline.after(reportInterval, clock());
             }
             sleep(pause);
             pause = min(pause.plus(pause.dividedBy(4)), MAX_PAUSE);
@@ -154,13 +153,17 @@ public final class Report {
         end("planned", "Dry run: nothing was changed.");
     }
 
-    static void sleep(Duration time) {
-        Deadline end = Deadline.after(time, Clock.SYSTEM);
+    Clock clock() {
+        return call.clock();
+    }
+
+    void sleep(Duration time) {
+        Deadline end = Deadline.after(time, clock());
         while (!end.hasPassed()) {
             if (Thread.currentThread().isInterrupted()) {
                 throw new CommandFailed("interrupted; run the command again to continue");
             }
-            LockSupport.parkNanos(end.remainingNanos());
+            call.pause(Math.min(end.remainingNanos(), MAX_PAUSE.toNanos()));
         }
     }
 

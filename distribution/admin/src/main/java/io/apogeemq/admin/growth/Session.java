@@ -2,6 +2,7 @@ package io.apogeemq.admin.growth;
 
 import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Invocation;
+import io.apogeemq.common.concurrent.Clock;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.SortedSet;
@@ -34,6 +35,10 @@ record Session(Brokers brokers, Report report, PlanOptions options, Arguments ar
         return new Session(brokers, report, hurried, arguments);
     }
 
+    Clock clock() {
+        return report.clock();
+    }
+
     String routeWaitWords() {
         return TimeLeft.words(options.routeWait());
     }
@@ -45,6 +50,6 @@ record Session(Brokers brokers, Report report, PlanOptions options, Arguments ar
     /** Lets sends that are under way arrive. An operator who shortens the wait for routes shortens this too. */
     void awaitSends() {
         Duration routeWait = options.routeWait();
-        Report.sleep(routeWait.compareTo(SEND_TIME) < 0 ? routeWait.dividedBy(4) : SEND_TIME);
+        report.sleep(routeWait.compareTo(SEND_TIME) < 0 ? routeWait.dividedBy(4) : SEND_TIME);
     }
 }

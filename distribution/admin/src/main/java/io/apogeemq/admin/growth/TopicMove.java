@@ -90,7 +90,7 @@ public final class TopicMove {
         }
         brokers.requireFit(target);
         GrowthPlan plan =
-                GrowthPlan.of(NAME, topic, System.currentTimeMillis(), List.of(source, target))
+                GrowthPlan.of(NAME, topic, session.clock().millis(), List.of(source, target))
                         .withNote(Move.PERM, Integer.toString(config.perm()));
         new Move(session, new RecordedPlan(session, plan)).checkCopying();
         return plan;
