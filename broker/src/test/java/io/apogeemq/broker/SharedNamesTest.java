@@ -190,6 +190,27 @@ class SharedNamesTest {
     }
 
     @Test
+    void aSentRetryThatNamesThePoppedTopicStaysWithItsOwnGroup() {
+        a.retryByPop("1", "of a");
+        b.allow(Rule.allow(Resource.parse("Topic:A"), SUB));
+
+        b.send(b.retryTopic(), "2", "RETRY_TOPIC\1A\2", "forged");
+
+        eventually(() -> bodies(b.pullAll(b.retryTopic())), it -> it.contains("forged"));
+        assertEquals(1, a.pop(32).size());
+        assertFalse(a.hasHeard("forged"));
+    }
+
+    @Test
+    void aSentRetryReachesItsGroupInANamespaceWhoseNameEndsWithItsTopic() {
+        try (Tenant user = new Tenant(broker, "ns%T", "ns%G_T")) {
+            user.send(user.retryTopic(), "1", "RETRY_TOPIC\1T\2", "again");
+
+            eventually(() -> user.pullAll(user.retryTopic()), it -> it.size() == 1);
+        }
+    }
+
+    @Test
     void aPopRetryOfApachesBrokerIsToldApartByItsGroup() {
         a.retryByPop("1", "of a");
         String asApacheStoresIt = "KEYS\0012\0021ST_POP_TIME\0011\2ORIGIN_GROUP\1GA\2";

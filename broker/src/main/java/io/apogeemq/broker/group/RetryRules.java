@@ -49,6 +49,11 @@ public final class RetryRules {
         return group;
     }
 
+    /** Whether the group exists that a retry or dead-letter topic is named after. */
+    public boolean hasGroup(String topic) {
+        return GroupName.ofRetryOrDeadLetterTopic(topic).map(groups::findOrNull).isPresent();
+    }
+
     /**
      * Whether a message that was sent back becomes a dead letter.
      *

@@ -56,6 +56,17 @@ public final class PopRetries {
         return isPopRetry ? Optional.of(origin) : Optional.empty();
     }
 
+    /** Whether a message that is sent to a retry topic would look like a POP retry that its sender has no right to. */
+    public static boolean wouldPassForAnothers(String topic, String origin, Rights rights) {
+        if (!topic.endsWith('_' + origin)) {
+            return false;
+        }
+        String group =
+                topic.substring(
+                        TopicName.RETRY_PREFIX.length(), topic.length() - origin.length() - 1);
+        return !rights.mayJoin(group) || !rights.mayUse(origin, Rights.SUB);
+    }
+
     /** For a request that reads or writes a whole topic: Sub on each topic whose POP retries it may hold. */
     public static void requireAllPopped(String topic, Rights rights) {
         if (mayBeShared(topic, rights) && topic.indexOf('+') < 0) {

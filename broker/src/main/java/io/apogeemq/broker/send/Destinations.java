@@ -2,7 +2,9 @@ package io.apogeemq.broker.send;
 
 import io.apogeemq.broker.config.TransactionKeys;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.redelivery.PopRetries;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.remoting.server.RequestRefused;
@@ -85,6 +87,11 @@ final class Destinations {
         if (send.dueMillis != Send.NOW) {
             properties.addDelivery(send.dueMillis, topic, send.queueId);
             return message(send, TopicName.TIMER_WHEEL, 0, Send.Waits.FOR_TIME);
+        }
+        Rights rights = send.reply.rights();
+        if (PopRetries.mayBeShared(topic, rights)
+                && PopRetries.wouldPassForAnothers(topic, properties.originTopic(), rights)) {
+            properties.addRealQueue(topic, send.queueId); // like a retry that has waited
         }
         return message(send, topic, send.queueId, Send.Waits.NOT);
     }

@@ -71,6 +71,13 @@ final class IllegalMessage {
                 "a batch cannot be sent to the retry topic '" + topic + "': send single messages");
     }
 
+    static RequestRefused delayedPopRetry(String topic) {
+        return illegal(
+                "no group would get a delayed message in the POP retry topic '"
+                        + topic
+                        + "': send it without a delay, or change the invisible time of the popped one");
+    }
+
     private static RequestRefused illegal(String reason) {
         return new RequestRefused(ResponseCode.MESSAGE_ILLEGAL, reason);
     }

@@ -85,6 +85,7 @@ final class MessageChecks {
         requireOpenToClients(send.header.topic());
         if (TopicName.isRetry(send.header.topic())) {
             requireLegalName(send.header.topic());
+            requireReader(send);
             send.header = retries.redirected(send.header, originTopic(send.request));
         }
         send.topic = topics.find(send.header.topic()).orElse(null);
@@ -119,13 +120,32 @@ final class MessageChecks {
 
     private TopicConfig planned(SendMessageRequestHeader header) {
         String topic = header.topic();
-        if (!TopicName.isRetry(topic) && !TopicName.isDeadLetter(topic)) {
+        boolean isOfGroup =
+                TopicName.isRetry(topic)
+                        || (TopicName.isDeadLetter(topic)
+                                && (live.autoCreateTopics() || retries.hasGroup(topic)));
+        if (!isOfGroup) {
             return autoCreate
                     .plan(topic, header.defaultTopic(), header.defaultTopicQueueNums())
                     .orElseThrow(() -> topicMissing(topic));
         }
         autoCreate.requireRoom(topic);
         return TopicConfig.of(topic, 1, 1, QueuePermission.READ_WRITE);
+    }
+
+    /** Groups that pop take a delayed message in their retry topic for the retry of a group that pulls. */
+    private void requireReader(Send send) {
+        String topic = send.header.topic();
+        if (topic.indexOf('_') < 0 || retries.hasGroup(topic) || topics.find(topic).isEmpty()) {
+            return;
+        }
+        rewriteProperties(send);
+        String origin = send.properties.originTopic();
+        boolean isDelayed =
+                send.properties.delayLevel() > 0 || send.properties.dueMillis() != Send.NOW;
+        if (isDelayed && (origin.isEmpty() || topic.endsWith('_' + origin))) {
+            throw IllegalMessage.delayedPopRetry(topic);
+        }
     }
 
     private static void rewriteProperties(Send send) {

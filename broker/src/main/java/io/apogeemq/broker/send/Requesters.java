@@ -6,21 +6,20 @@ import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.transport.Connection;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Finds the client that waits for a reply. Any user can connect with any client id, so the broker notes which user
  * has sent each request. If the request went to another broker, only the client id is known.
  *
- * <p>Threads: safe for any thread. The monitor guards the notes, and is held for one lookup for each user with notes.
+ * <p>Threads: safe for any thread. The notes of a user are guarded by themselves, so requests of different users share no lock.
  */
 final class Requesters {
     /** About 3 MiB. The users share them equally, so none can push out all notes of another. */
@@ -29,7 +28,9 @@ final class Requesters {
     private final ProducerGroups producers;
 
     /** By user: the topic of each request, the oldest first. */
-    private final Map<String, Map<UUID, String>> notes = new HashMap<>();
+    private final Map<String, Map<Long, String>> notes = new ConcurrentHashMap<>();
+
+    private final long seed = ThreadLocalRandom.current().nextLong();
 
     Requesters(ProducerGroups producers) {
         this.producers = producers;
@@ -70,19 +71,23 @@ final class Requesters {
         return topicByUser.values().stream().anyMatch(topic -> rights.mayUse(topic, Rights.SUB));
     }
 
-    private synchronized void note(String user, UUID key, String topic) {
-        if (notes.putIfAbsent(user, new LinkedHashMap<>()) == null) {
+    private void note(String user, long key, String topic) {
+        if (!notes.containsKey(user)) {
+            notes.putIfAbsent(user, new LinkedHashMap<>());
             notes.values().forEach(this::trim);
         }
-        notes.get(user).put(key, topic);
-        trim(notes.get(user));
+        Map<Long, String> ofUser = notes.get(user);
+        synchronized (ofUser) {
+            ofUser.put(key, topic);
+            trim(ofUser);
+        }
     }
 
-    private void trim(Map<UUID, String> ofUser) {
-        Iterator<UUID> oldest = ofUser.keySet().iterator();
-        while (ofUser.size() > Math.max(1, MAX_NOTES / notes.size())) {
-            oldest.next();
-            oldest.remove();
+    private void trim(Map<Long, String> ofUser) {
+        synchronized (ofUser) {
+            while (ofUser.size() > Math.max(1, MAX_NOTES / notes.size())) {
+                ofUser.remove(ofUser.keySet().iterator().next());
+            }
         }
     }
 
@@ -106,18 +111,28 @@ final class Requesters {
                 .toList();
     }
 
-    private synchronized Map<String, String> notesOf(String clientId, String correlationId) {
+    private Map<String, String> notesOf(String clientId, String correlationId) {
         Map<String, String> topicByUser = new HashMap<>();
-        if (!notes.isEmpty()) {
-            UUID key = key(clientId, correlationId);
-            notes.forEach((user, its) -> topicByUser.compute(user, (any, none) -> its.get(key)));
-        }
+        Long key = key(clientId, correlationId);
+        notes.forEach(
+                (user, its) -> {
+                    synchronized (its) {
+                        topicByUser.compute(user, (any, none) -> its.get(key));
+                    }
+                });
         return topicByUser;
     }
 
-    /** A digest, since the client chooses the length of both. */
-    private static UUID key(String clientId, String correlationId) {
-        return UUID.nameUUIDFromBytes(
-                (clientId + '\2' + correlationId).getBytes(StandardCharsets.UTF_8));
+    /** A hash, since the client chooses the length of both. To hit another's, one has to know its ids anyway. */
+    private long key(String clientId, String correlationId) {
+        return hashed(hashed(seed, clientId), correlationId);
+    }
+
+    private static long hashed(long start, String text) {
+        long hash = start + text.length();
+        for (int i = 0; i < text.length(); i++) {
+            hash = (hash ^ hash >>> 29 ^ text.charAt(i)) * 0x9E3779B97F4A7C15L;
+        }
+        return hash;
     }
 }

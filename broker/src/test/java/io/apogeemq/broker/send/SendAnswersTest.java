@@ -14,6 +14,7 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -147,6 +148,31 @@ class SendAnswersTest {
 
         assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
         assertEquals(1, broker.pullStored(topic, 0, 0).messages().size());
+    }
+
+    @Test
+    void refusesADelayedRetryThatTheGroupWhichPopsItWouldSkip() {
+        broker.createTopic("%RETRY%Poppers_CdA", 1, 6);
+
+        for (String delay : List.of("DELAY\0011\2", "TIMER_DELAY_SEC\0015\2")) {
+            Answer answer = broker.send("%RETRY%Poppers_CdA", 0, "RETRY_TOPIC\1CdA\2" + delay);
+
+            assertEquals(ResponseCode.MESSAGE_ILLEGAL, answer.code());
+            assertTrue(answer.remark().contains("without a delay"), answer.remark());
+        }
+        assertEquals(
+                ResponseCode.SUCCESS,
+                broker.send("%RETRY%Poppers_CdA", 0, "RETRY_TOPIC\1CdA\2").code());
+    }
+
+    @Test
+    void createsTheDeadLetterTopicOfAnUnknownGroupOnlyIfTopicsAreCreatedByUse(@TempDir Path own) {
+        try (BrokerFixture strict = new BrokerFixture(own, "autoCreateTopicEnable=false")) {
+            assertEquals(ResponseCode.TOPIC_NOT_EXIST, strict.send("%DLQ%Nobody", 0).code());
+
+            assertEquals(ResponseCode.SUCCESS, strict.send("%RETRY%Known", 0).code());
+            assertEquals(ResponseCode.SUCCESS, strict.send("%DLQ%Known", 0).code());
+        }
     }
 
     @Test
