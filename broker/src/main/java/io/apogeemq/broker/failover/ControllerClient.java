@@ -2,10 +2,10 @@ package io.apogeemq.broker.failover;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import java.io.IOException;
@@ -32,20 +32,21 @@ final class ControllerClient {
         private static final long serialVersionUID = 1L;
 
         private final int code;
+        private final boolean isUnsupported;
 
         Refused(int code, String remark) {
             super("the controller answers " + ResponseCode.nameOf(code) + ": " + remark);
             this.code = code;
+            this.isUnsupported = ResponseCode.isUnsupported(code, remark);
+        }
+
+        boolean isUnsupported() {
+            return isUnsupported;
         }
 
         int code() {
             return code;
         }
-    }
-
-    /** Reads a response, which is valid until it returns. */
-    interface Reader<T> {
-        T read(HeaderFields fields, RemotingCommand response);
     }
 
     ControllerClient(Caller client, List<String> controllers, Clock clock) {
@@ -60,12 +61,12 @@ final class ControllerClient {
      * @throws Refused if it answers with another code than success, or that the master still exists
      * @throws IOException if no controller answers
      */
-    <T> T call(int code, CommandHeader header, byte[] body, Reader<T> reader) throws IOException {
+    Response call(int code, CommandHeader header, byte[] body) throws IOException {
         if (leader.isEmpty()) {
             leader = findLeader();
         }
         try {
-            return call(leader, RemotingCommand.request(code, header, body), reader);
+            return call(leader, RemotingCommand.request(code, header, body));
         } catch (IOException e) {
             boolean mayLead =
                     e instanceof Refused refused
@@ -112,48 +113,44 @@ final class ControllerClient {
                 RemotingCommand.request(
                         RequestCode.CONTROLLER_GET_METADATA_INFO, CommandHeader.EMPTY);
         return client.call(controller, request, TIMEOUT)
+                .thenApply(Response::take)
                 .thenAccept(
                         response -> {
-                            try {
-                                if (response.code() == ResponseCode.NO_PERMISSION) {
-                                    refusal.complete(
-                                            "; '"
-                                                    + controller
-                                                    + "' refuses this broker: "
-                                                    + response.remark());
-                                    return;
-                                }
-                                String address =
-                                        ControllerMetadataResponseHeader.read(response.fields())
-                                                .controllerLeaderAddress();
-                                if (!address.isEmpty()) {
-                                    found.complete(address);
-                                }
-                            } finally {
-                                response.release();
+                            if (response.code() == ResponseCode.NO_PERMISSION) {
+                                refusal.complete(
+                                        "; '"
+                                                + controller
+                                                + "' refuses this broker: "
+                                                + response.remark());
+                                return;
+                            }
+                            String address =
+                                    ControllerMetadataResponseHeader.read(response.fields())
+                                            .controllerLeaderAddress();
+                            if (!address.isEmpty()) {
+                                found.complete(address);
                             }
                         });
     }
 
-    private <T> T call(String address, RemotingCommand request, Reader<T> reader)
-            throws IOException {
-        RemotingCommand response;
+    private Response call(String address, RemotingCommand request) throws IOException {
+        Response response;
         try {
-            response = clock.await(client.call(address, request, TIMEOUT), TIMEOUT.multipliedBy(2));
+            response =
+                    Response.take(
+                            clock.await(
+                                    client.call(address, request, TIMEOUT),
+                                    TIMEOUT.multipliedBy(2)));
         } catch (CompletionException e) {
             throw new IOException(
                     "no answer from controller '" + address + "': " + e.getCause().getMessage(), e);
         }
-        try {
-            boolean isAnswer =
-                    response.code() == ResponseCode.SUCCESS
-                            || response.code() == ResponseCode.CONTROLLER_MASTER_STILL_EXIST;
-            if (!isAnswer) {
-                throw new Refused(response.code(), response.remark());
-            }
-            return reader.read(response.fields(), response);
-        } finally {
-            response.release();
+        boolean isAnswer =
+                response.isSuccess()
+                        || response.code() == ResponseCode.CONTROLLER_MASTER_STILL_EXIST;
+        if (!isAnswer) {
+            throw new Refused(response.code(), response.remark());
         }
+        return response;
     }
 }

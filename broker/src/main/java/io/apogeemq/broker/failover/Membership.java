@@ -2,6 +2,7 @@ package io.apogeemq.broker.failover;
 
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.controller.ApplyBrokerIdRequestHeader;
@@ -61,8 +62,7 @@ final class Membership {
         controller.call(
                 RequestCode.CONTROLLER_REGISTER_BROKER,
                 registration(id, advance(Math.max(generation, history.generation()))),
-                NO_BODY,
-                (fields, response) -> true);
+                NO_BODY);
         return id;
     }
 
@@ -73,13 +73,12 @@ final class Membership {
 
     private StoreHistoryHeader history(long id) throws IOException {
         try {
-            return controller.call(
-                    RequestCode.GET_STORE_HISTORY,
-                    registration(id, 0),
-                    NO_BODY,
-                    (fields, response) -> StoreHistoryHeader.read(fields));
+            return StoreHistoryHeader.read(
+                    controller
+                            .call(RequestCode.GET_STORE_HISTORY, registration(id, 0), NO_BODY)
+                            .fields());
         } catch (ControllerClient.Refused e) {
-            if (e.code() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+            if (!e.isUnsupported()) {
                 throw e;
             }
             return StoreHistoryHeader.NONE; // a controller of an earlier release
@@ -135,13 +134,10 @@ final class Membership {
     }
 
     private IdentityFile.Application applyForNextId() throws IOException {
-        long next =
-                controller.call(
-                        RequestCode.CONTROLLER_GET_NEXT_BROKER_ID,
-                        new BrokerNameHeader(identity.clusterName(), identity.brokerName()),
-                        NO_BODY,
-                        (fields, response) ->
-                                NextBrokerIdResponseHeader.read(fields).nextBrokerId());
+        var group = new BrokerNameHeader(identity.clusterName(), identity.brokerName());
+        Response response =
+                controller.call(RequestCode.CONTROLLER_GET_NEXT_BROKER_ID, group, NO_BODY);
+        long next = NextBrokerIdResponseHeader.read(response.fields()).nextBrokerId();
         IdentityFile.Application application =
                 new IdentityFile.Application(next, identity.address() + ";" + clock.millis());
         file.apply(application);
@@ -169,7 +165,6 @@ final class Membership {
                         identity.brokerName(),
                         application.id(),
                         application.checkCode()),
-                NO_BODY,
-                (fields, response) -> true);
+                NO_BODY);
     }
 }

@@ -6,10 +6,10 @@ import io.apogeemq.common.concurrent.FailingTasks;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.AlterSyncStateSetRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
@@ -85,15 +85,16 @@ public final class RoleKeeper implements AutoCloseable {
 
     /** What the controller has decided. */
     private record Decision(MasterHeader master, SyncStateSet inSync, boolean canHandOver) {
-        static Optional<Decision> read(HeaderFields fields, RemotingCommand response) {
+        static Optional<Decision> read(Response response) {
+            HeaderFields fields = response.fields();
             var header = ControllerHeartbeatResponseHeader.read(fields);
             MasterHeader master = header.master();
-            return master.masterBrokerId() == MasterHeader.NO_VALUE || !response.body().isReadable()
+            return master.masterBrokerId() == MasterHeader.NO_VALUE || response.body().length == 0
                     ? Optional.empty()
                     : Optional.of(
                             new Decision(
                                     master,
-                                    SyncStateSet.fromJson(response.bodyBytes()),
+                                    SyncStateSet.fromJson(response.body()),
                                     header.canHandOver()));
         }
     }
@@ -239,7 +240,7 @@ public final class RoleKeeper implements AutoCloseable {
                         broker.slaves(leadingEpoch).map(Slaves::eligible).orElse(Set.of()));
         controller.tellOthers(RequestCode.BROKER_HEARTBEAT, header);
         Optional<Decision> answered =
-                controller.call(RequestCode.BROKER_HEARTBEAT, header, NO_BODY, Decision::read);
+                Decision.read(controller.call(RequestCode.BROKER_HEARTBEAT, header, NO_BODY));
         Decision now = answered.isPresent() ? answered.get() : elect();
         requireOurs(now.master());
         if (now.master().masterBrokerId() == id) {
@@ -268,14 +269,10 @@ public final class RoleKeeper implements AutoCloseable {
                 RequestCode.CONTROLLER_ELECT_MASTER,
                 new ElectMasterRequestHeader(
                         identity.clusterName(), identity.brokerName(), id, false),
-                NO_BODY,
-                (fields, response) -> true);
-        return controller
-                .call(
-                        RequestCode.CONTROLLER_GET_REPLICA_INFO,
-                        new GetReplicaInfoRequestHeader(identity.brokerName()),
-                        NO_BODY,
-                        Decision::read)
+                NO_BODY);
+        var group = new GetReplicaInfoRequestHeader(identity.brokerName());
+        return Decision.read(
+                        controller.call(RequestCode.CONTROLLER_GET_REPLICA_INFO, group, NO_BODY))
                 .orElseThrow(() -> new IOException("no master is elected"));
     }
 
@@ -355,11 +352,13 @@ public final class RoleKeeper implements AutoCloseable {
     private SyncStateSet askFor(Set<Long> slaves, SyncStateSet present) throws IOException {
         Set<Long> members = new TreeSet<>(slaves);
         members.add(id);
-        return controller.call(
-                RequestCode.CONTROLLER_ALTER_SYNC_STATE_SET,
-                new AlterSyncStateSetRequestHeader(identity.brokerName(), id, leadingEpoch),
-                new SyncStateSet(List.copyOf(members), present.syncStateSetEpoch()).toJson(),
-                (fields, response) -> SyncStateSet.fromJson(response.bodyBytes()));
+        Response granted =
+                controller.call(
+                        RequestCode.CONTROLLER_ALTER_SYNC_STATE_SET,
+                        new AlterSyncStateSetRequestHeader(identity.brokerName(), id, leadingEpoch),
+                        new SyncStateSet(List.copyOf(members), present.syncStateSetEpoch())
+                                .toJson());
+        return SyncStateSet.fromJson(granted.body());
     }
 
     private Set<Long> others(SyncStateSet members) {

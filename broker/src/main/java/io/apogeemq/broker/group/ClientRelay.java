@@ -10,6 +10,7 @@ import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.access.Rights;
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -133,17 +134,13 @@ final class ClientRelay {
                 .call(
                         RemotingCommand.request(RequestCode.GET_CONSUMER_STATUS_FROM_CLIENT, asked),
                         STATUS_TIMEOUT)
+                .thenApply(Response::take)
                 .thenApply(
                         answer -> {
-                            try {
-                                if (answer.code() != ResponseCode.SUCCESS) {
-                                    throw new RequestRefused(answer.code(), answer.remark());
-                                }
-                                return ConsumerStatus.fromJson(answer.bodyBytes())
-                                        .messageQueueTable();
-                            } finally {
-                                answer.release();
+                            if (!answer.isSuccess()) {
+                                throw new RequestRefused(answer.code(), answer.remark());
                             }
+                            return ConsumerStatus.fromJson(answer.body()).messageQueueTable();
                         });
     }
 

@@ -2,8 +2,8 @@ package io.apogeemq.broker.group;
 
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.route.GetRouteInfoRequestHeader;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
@@ -36,7 +36,9 @@ public interface TopicRoutes {
                         Duration.ofSeconds(1)) // a client waits three seconds for the assignment
                 .handle(
                         (answer, failure) ->
-                                failure == null ? read(answer) : Optional.<TopicRouteData>empty())
+                                failure == null
+                                        ? read(Response.take(answer))
+                                        : Optional.<TopicRouteData>empty())
                 .thenCompose(
                         route ->
                                 route.isPresent()
@@ -44,15 +46,13 @@ public interface TopicRoutes {
                                         : ask(addresses, index + 1, client, topic));
     }
 
-    private static Optional<TopicRouteData> read(RemotingCommand answer) {
+    private static Optional<TopicRouteData> read(Response answer) {
         try {
-            return answer.code() == ResponseCode.SUCCESS
-                    ? Optional.of(TopicRouteData.fromJson(answer.bodyBytes()))
+            return answer.isSuccess()
+                    ? Optional.of(TopicRouteData.fromJson(answer.body()))
                     : Optional.empty();
         } catch (MqException e) { // an unreadable route is an unknown one
             return Optional.empty();
-        } finally {
-            answer.release();
         }
     }
 }

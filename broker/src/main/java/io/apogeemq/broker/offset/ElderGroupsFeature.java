@@ -8,8 +8,8 @@ import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
@@ -162,7 +162,7 @@ public final class ElderGroupsFeature implements TopicChangeListener {
                         RemotingCommand.request(
                                 RequestCode.GET_ALL_CONSUMER_OFFSET, CommandHeader.EMPTY),
                         TIMEOUT)
-                .thenApply(answer -> body(address, answer))
+                .thenApply(answer -> body(address, Response.take(answer)))
                 .thenApplyAsync(
                         body ->
                                 OffsetRow.allOf(ConsumerOffsetTable.fromJson(body), Map.of())
@@ -176,16 +176,11 @@ public final class ElderGroupsFeature implements TopicChangeListener {
                         host.admin());
     }
 
-    private static byte[] body(String address, RemotingCommand answer) {
-        try {
-            if (answer.code() != ResponseCode.SUCCESS) {
-                throw new IllegalStateException(
-                        "broker " + address + " refuses: " + answer.remark());
-            }
-            return answer.bodyBytes();
-        } finally {
-            answer.release();
+    private static byte[] body(String address, Response answer) {
+        if (!answer.isSuccess()) {
+            throw new IllegalStateException("broker " + address + " refuses: " + answer.remark());
         }
+        return answer.body();
     }
 
     private void start(Opened opened, Map<String, List<String>> groupsByTopic) {

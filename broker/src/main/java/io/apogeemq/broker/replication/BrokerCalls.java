@@ -2,6 +2,7 @@ package io.apogeemq.broker.replication;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -27,31 +28,28 @@ final class BrokerCalls {
     }
 
     /**
-     * The response, to be released.
-     *
      * @throws IOException also if this broker lacks the permission: that must not pass for the answer
      *     that the other one has no such record, table or member
      */
-    RemotingCommand call(String address, RemotingCommand request) throws IOException {
-        RemotingCommand response = await(address, request);
+    Response call(String address, RemotingCommand request) throws IOException {
+        Response response = await(address, request);
         boolean isUnknownThere =
                 request.code() >= RequestCode.VERIFY_STORE // the first of our own requests
-                        && ResponseCode.isUnsupported(response.code(), response.remark());
+                        && response.isUnsupported();
         if (response.code() == ResponseCode.NO_PERMISSION && !isUnknownThere) {
-            String remark = response.remark();
-            response.release();
             throw new IOException(
                     "server '"
                             + address
                             + "' refuses this broker, check innerClientAuthenticationCredentials of both: "
-                            + remark);
+                            + response.remark());
         }
         return response;
     }
 
-    private RemotingCommand await(String address, RemotingCommand request) throws IOException {
+    private Response await(String address, RemotingCommand request) throws IOException {
         try {
-            return clock.await(client.call(address, request, timeout), timeout.multipliedBy(2));
+            return Response.take(
+                    clock.await(client.call(address, request, timeout), timeout.multipliedBy(2)));
         } catch (CompletionException e) {
             throw new IOException(
                     "no answer from broker '" + address + "': " + e.getCause().getMessage(), e);
@@ -69,21 +67,17 @@ final class BrokerCalls {
 
     /** The same for a request with a body. */
     byte[] body(String address, int requestCode, byte[] sent) throws IOException {
-        RemotingCommand response =
+        Response response =
                 call(address, RemotingCommand.request(requestCode, CommandHeader.EMPTY, sent));
-        try {
-            if (response.code() != ResponseCode.SUCCESS) {
-                throw new IOException(
-                        "broker '"
-                                + address
-                                + "' refuses request '"
-                                + requestCode
-                                + "': "
-                                + response.remark());
-            }
-            return response.bodyBytes();
-        } finally {
-            response.release();
+        if (!response.isSuccess()) {
+            throw new IOException(
+                    "broker '"
+                            + address
+                            + "' refuses request '"
+                            + requestCode
+                            + "': "
+                            + response.remark());
         }
+        return response.body();
     }
 }

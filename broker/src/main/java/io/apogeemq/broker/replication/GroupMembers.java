@@ -4,8 +4,8 @@ import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.failover.Master;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
@@ -87,44 +87,32 @@ public final class GroupMembers {
                 RemotingCommand.request(
                         RequestCode.GET_BROKER_MEMBER_GROUP,
                         new BrokerNameHeader(identity.clusterName(), identity.brokerName()));
-        RemotingCommand response;
         try {
-            response = calls.call(nameServer, request);
+            Response response = calls.call(nameServer, request);
+            if (response.isSuccess()) {
+                return BrokerMemberGroup.fromJson(response.body()).brokerAddrs();
+            }
         } catch (IOException e) {
-            return askForAll(nameServer); // 4.9 does not answer requests that it does not know
+            // 4.9 does not answer requests that it does not know.
         }
-        try {
-
-            return response.code() == ResponseCode.SUCCESS
-                    ? BrokerMemberGroup.fromJson(response.bodyBytes()).brokerAddrs()
-                    : askForAll(nameServer);
-        } finally {
-            response.release();
-        }
+        return askForAll(nameServer);
     }
 
     /** Name servers of RocketMQ 4.x only list all brokers. */
     private Map<Long, String> askForAll(String nameServer) throws IOException {
-        RemotingCommand response =
+        Response response =
                 calls.call(
                         nameServer,
                         RemotingCommand.request(
                                 RequestCode.GET_BROKER_CLUSTER_INFO, CommandHeader.EMPTY));
-        try {
-            if (ResponseCode.isUnsupported(response.code(), response.remark())) {
-                return Map.of(); // asking again can't help
-            }
-            if (response.code() != ResponseCode.SUCCESS) {
-                throw new IOException(
-                        "name server '" + nameServer + "' refuses: " + response.remark());
-            }
-            BrokerData group =
-                    ClusterInfo.fromJson(response.bodyBytes())
-                            .brokerAddrTable()
-                            .get(identity.brokerName());
-            return group == null ? Map.of() : group.brokerAddrs();
-        } finally {
-            response.release();
+        if (response.isUnsupported()) {
+            return Map.of(); // asking again can't help
         }
+        if (!response.isSuccess()) {
+            throw new IOException("name server '" + nameServer + "' refuses: " + response.remark());
+        }
+        BrokerData group =
+                ClusterInfo.fromJson(response.body()).brokerAddrTable().get(identity.brokerName());
+        return group == null ? Map.of() : group.brokerAddrs();
     }
 }

@@ -5,8 +5,8 @@ import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.Master;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Link;
 import io.apogeemq.remoting.machine.Machine;
@@ -96,29 +96,24 @@ final class MasterLink implements AutoCloseable {
                         master.epoch(),
                         end,
                         isAtEnd);
-        RemotingCommand response =
+        Response response =
                 calls.call(
                         master.address(),
                         RemotingCommand.request(
                                 RequestCode.ATTACH_REPLICA, header, Marks.write(marks)));
-        try {
-            isMasterOurs = !ResponseCode.isUnsupported(response.code(), response.remark());
-            if (!isMasterOurs) {
-                return new PeerMaster(calls, master.address(), end).compare(marks, isAtEnd);
-            }
-            if (response.code() != ResponseCode.SUCCESS) {
-                throw new IOException(
-                        "broker '" + master.address() + "' refuses this one: " + response.remark());
-            }
-            masterEpochs = response.bodyBytes();
-            AttachReplicaResponseHeader answer =
-                    AttachReplicaResponseHeader.read(response.fields());
-            isSynchronous = answer.isSynchronous() || epochs.isPresent();
-            takesProof = answer.takesProof();
-            return answer;
-        } finally {
-            response.release();
+        isMasterOurs = !response.isUnsupported();
+        if (!isMasterOurs) {
+            return new PeerMaster(calls, master.address(), end).compare(marks, isAtEnd);
         }
+        if (!response.isSuccess()) {
+            throw new IOException(
+                    "broker '" + master.address() + "' refuses this one: " + response.remark());
+        }
+        masterEpochs = response.body();
+        AttachReplicaResponseHeader answer = AttachReplicaResponseHeader.read(response.fields());
+        isSynchronous = answer.isSynchronous() || epochs.isPresent();
+        takesProof = answer.takesProof();
+        return answer;
     }
 
     /** Connects after an equal comparison. */

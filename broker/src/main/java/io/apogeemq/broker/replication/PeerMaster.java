@@ -1,5 +1,6 @@
 package io.apogeemq.broker.replication;
 
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -60,25 +61,21 @@ final class PeerMaster implements LogComparison.Master {
     }
 
     private boolean has(RecordMark mark) throws IOException {
-        RemotingCommand response =
+        Response response =
                 calls.call(
                         address,
                         RemotingCommand.request(
                                 RequestCode.VIEW_MESSAGE_BY_ID,
                                 new ViewMessageRequestHeader("", mark.physicalOffset())));
-        try {
-            if (response.code() == ResponseCode.SYSTEM_BUSY) { // a wrong "no" would cut the log
-                throw new IOException("broker '" + address + "' is busy: " + response.remark());
-            }
-            if (response.code() != ResponseCode.SUCCESS) {
-                return false;
-            }
-            CRC32 crc = new CRC32();
-            crc.update(response.bodyBytes());
-            return (int) crc.getValue() == mark.crc32();
-        } finally {
-            response.release();
+        if (response.code() == ResponseCode.SYSTEM_BUSY) { // a wrong "no" would cut the log
+            throw new IOException("broker '" + address + "' is busy: " + response.remark());
         }
+        if (!response.isSuccess()) {
+            return false;
+        }
+        CRC32 crc = new CRC32();
+        crc.update(response.body());
+        return (int) crc.getValue() == mark.crc32();
     }
 
     private String required(Map<String, String> settings, String key) throws IOException {

@@ -1,7 +1,7 @@
 package io.apogeemq.broker.replication;
 
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
@@ -92,14 +92,8 @@ final class PeerTables {
 
     private Optional<byte[]> find(String master, int code, CommandHeader header)
             throws IOException {
-        RemotingCommand response = calls.call(master, RemotingCommand.request(code, header));
-        try {
-            return response.code() == ResponseCode.SUCCESS
-                    ? Optional.of(response.bodyBytes())
-                    : Optional.empty();
-        } finally {
-            response.release();
-        }
+        Response response = calls.call(master, RemotingCommand.request(code, header));
+        return response.isSuccess() ? Optional.of(response.body()) : Optional.empty();
     }
 
     private static <T> Optional<T> unless(boolean isKnown, T table) {

@@ -1,6 +1,7 @@
 package io.apogeemq.broker.replication;
 
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -95,29 +96,25 @@ final class StateTransfer {
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         CommandHeader next = out -> out.put("withTables", withTables);
         while (true) {
-            RemotingCommand response =
+            Response response =
                     calls.call(master, RemotingCommand.request(RequestCode.FETCH_STATE, next));
-            try {
-                if (ResponseCode.isUnsupported(response.code(), response.remark())) {
-                    return Optional.empty();
-                }
-                byte[] part = response.bodyBytes();
-                if (response.code() != ResponseCode.SUCCESS || part.length == 0) {
-                    throw new IOException("master '" + master + "' answers: " + response.remark());
-                }
-                content.write(part);
-                if (content.size() >= response.fields().requireInt("bytes")) {
-                    return Optional.of(WireJson.file(content.toByteArray()));
-                }
-                long id = response.fields().requireLong("id");
-                next =
-                        out -> {
-                            out.put("id", id);
-                            out.put("from", content.size());
-                        };
-            } finally {
-                response.release();
+            if (response.isUnsupported()) {
+                return Optional.empty();
             }
+            byte[] part = response.body();
+            if (!response.isSuccess() || part.length == 0) {
+                throw new IOException("master '" + master + "' answers: " + response.remark());
+            }
+            content.write(part);
+            if (content.size() >= response.fields().requireInt("bytes")) {
+                return Optional.of(WireJson.file(content.toByteArray()));
+            }
+            long id = response.fields().requireLong("id");
+            next =
+                    out -> {
+                        out.put("id", id);
+                        out.put("from", content.size());
+                    };
         }
     }
 }

@@ -8,8 +8,8 @@ import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonObject;
@@ -232,26 +232,20 @@ public final class TableCopies implements AutoCloseable {
         RemotingCommand request =
                 RemotingCommand.request(
                         RequestCode.COPY_TABLES, CommandHeader.EMPTY, known.toJson());
-        RemotingCommand response = calls.call(master, request);
-        try {
-            if (ResponseCode.isUnsupported(response.code(), response.remark())) {
-                PeerTables peer = new PeerTables(calls);
-                // First: the deliveries that it counts lie below the log end of the tables.
-                Optional<byte[]> timerProgress = peer.timerProgress(master);
-                return new Fetched(peer.fetch(master, known), timerProgress, Optional.empty());
-            }
-            if (response.code() != ResponseCode.SUCCESS) {
-                throw new IllegalStateException(
-                        "master '" + master + "' answers: " + response.remark());
-            }
-            dueNanos += response.receivedBytes() * NANOS_PER_BYTE;
-            return new Fetched(
-                    ReplicaTables.fromJson(response.bodyBytes()),
-                    Optional.empty(),
-                    Optional.empty());
-        } finally {
-            response.release();
+        Response response = calls.call(master, request);
+        if (response.isUnsupported()) {
+            PeerTables peer = new PeerTables(calls);
+            // First: the deliveries that it counts lie below the log end of the tables.
+            Optional<byte[]> timerProgress = peer.timerProgress(master);
+            return new Fetched(peer.fetch(master, known), timerProgress, Optional.empty());
         }
+        if (!response.isSuccess()) {
+            throw new IllegalStateException(
+                    "master '" + master + "' answers: " + response.remark());
+        }
+        dueNanos += response.body().length * NANOS_PER_BYTE;
+        return new Fetched(
+                ReplicaTables.fromJson(response.body()), Optional.empty(), Optional.empty());
     }
 
     /** Over another link other records may come for the same offsets. */

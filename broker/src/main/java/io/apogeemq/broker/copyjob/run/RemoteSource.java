@@ -1,6 +1,7 @@
 package io.apogeemq.broker.copyjob.run;
 
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -61,7 +62,7 @@ final class RemoteSource implements Source {
         return askMaster(
                 RemotingCommand.request(
                         RequestCode.HOLD_FOR_COPY, CommandHeader.EMPTY, hold.toJson()),
-                answer -> QueueBounds.fromJson(answer.bodyBytes()));
+                answer -> QueueBounds.fromJson(answer.body()));
     }
 
     @Override
@@ -77,8 +78,7 @@ final class RemoteSource implements Source {
                 RemotingCommand.request(RequestCode.READ_FOR_COPY, header),
                 answer ->
                         new SourceBatch(
-                                ReadForCopyResponseHeader.read(answer.fields()),
-                                answer.bodyBytes()));
+                                ReadForCopyResponseHeader.read(answer.fields()), answer.body()));
     }
 
     @Override
@@ -87,7 +87,7 @@ final class RemoteSource implements Source {
     }
 
     private <T> CompletableFuture<T> askMaster(
-            RemotingCommand request, Function<RemotingCommand, T> decode) {
+            RemotingCommand request, Function<Response, T> decode) {
         String known = master;
         return (known.equals(UNKNOWN) ? lookUp() : CompletableFuture.completedFuture(known))
                 .thenCompose(address -> ask(address, request, TIMEOUT, decode))
@@ -110,7 +110,7 @@ final class RemoteSource implements Source {
                 addresses.get(Math.floorMod(lookups++, addresses.size())),
                 RemotingCommand.request(RequestCode.GET_BROKER_CLUSTER_INFO, CommandHeader.EMPTY),
                 LOOKUP_TIMEOUT,
-                answer -> adoptMaster(ClusterInfo.fromJson(answer.bodyBytes())));
+                answer -> adoptMaster(ClusterInfo.fromJson(answer.body())));
     }
 
     private String adoptMaster(ClusterInfo clusters) {
@@ -127,23 +127,20 @@ final class RemoteSource implements Source {
             String address,
             RemotingCommand request,
             Duration timeout,
-            Function<RemotingCommand, T> decode) {
+            Function<Response, T> decode) {
         return client.call(address, request, timeout)
+                .thenApply(Response::take)
                 .thenApply(
                         answer -> {
-                            try {
-                                if (answer.code() != ResponseCode.SUCCESS) {
-                                    throw refusal(address, answer);
-                                }
-                                return decode.apply(answer);
-                            } finally {
-                                answer.release();
+                            if (!answer.isSuccess()) {
+                                throw refusal(address, answer);
                             }
+                            return decode.apply(answer);
                         });
     }
 
-    private static RequestRefused refusal(String address, RemotingCommand answer) {
-        return ResponseCode.isUnsupported(answer.code(), answer.remark())
+    private static RequestRefused refusal(String address, Response answer) {
+        return answer.isUnsupported()
                 ? new RequestRefused(
                         ResponseCode.INVALID_PARAMETER,
                         "broker '"

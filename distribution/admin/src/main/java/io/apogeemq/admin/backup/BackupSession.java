@@ -1,10 +1,10 @@
 package io.apogeemq.admin.backup;
 
 import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.backup.BackupRangeRequestHeader;
 import io.apogeemq.remoting.protocol.backup.BackupRangeResponseHeader;
@@ -33,8 +33,6 @@ final class BackupSession {
         }
     }
 
-    private record Response(HeaderFields fields, byte[] body) {}
-
     private final Broker broker;
     private final long bytesPerSecond;
     private final BeginBackupResponseHeader begun;
@@ -44,7 +42,7 @@ final class BackupSession {
         this.bytesPerSecond = bytesPerSecond;
         this.begun =
                 BeginBackupResponseHeader.read(
-                        call(RequestCode.BEGIN_BACKUP, CommandHeader.EMPTY).fields);
+                        call(RequestCode.BEGIN_BACKUP, CommandHeader.EMPTY).fields());
     }
 
     long millis() {
@@ -76,7 +74,7 @@ final class BackupSession {
     /** End and checksum of the last record that ends at or before {@code to}. */
     BackupRangeResponseHeader lastRecord(long from, long to) throws IOException {
         return BackupRangeResponseHeader.read(
-                call(RequestCode.MARK_BACKUP_LOG, range(from, to)).fields);
+                call(RequestCode.MARK_BACKUP_LOG, range(from, to)).fields());
     }
 
     boolean has(Chunk chunk) throws IOException {
@@ -105,16 +103,16 @@ final class BackupSession {
         while (at < to) {
             long beginNanos = System.nanoTime();
             Response response = call(code, range(at, to));
-            var received = BackupRangeResponseHeader.of(at, response.body);
+            var received = BackupRangeResponseHeader.of(at, response.body());
             if (received.to() == at
-                    || !received.equals(BackupRangeResponseHeader.read(response.fields))) {
+                    || !received.equals(BackupRangeResponseHeader.read(response.fields()))) {
                 throw new IOException(
                         "the bytes at offset '" + at + "' were damaged on the network");
             }
-            sink.accept(at, response.body);
+            sink.accept(at, response.body());
             at = received.to();
             long dueNanos =
-                    beginNanos + TimeUnit.SECONDS.toNanos(response.body.length) / bytesPerSecond;
+                    beginNanos + TimeUnit.SECONDS.toNanos(response.body().length) / bytesPerSecond;
             LockSupport.parkNanos(dueNanos - System.nanoTime());
         }
     }
@@ -124,19 +122,15 @@ final class BackupSession {
     }
 
     private Response call(int code, CommandHeader header) throws IOException {
-        RemotingCommand response = broker.call(RemotingCommand.request(code, header));
-        try {
-            return switch (response.code()) {
-                case ResponseCode.SUCCESS ->
-                        new Response(response.fields().copy(), response.bodyBytes());
-                case ResponseCode.PULL_OFFSET_MOVED -> throw new Expired(response.remark());
-                case ResponseCode.REQUEST_CODE_NOT_SUPPORTED ->
-                        throw new CommandFailed(
-                                "this release of the broker serves no backups: stop it and copy its store");
-                default -> throw new IOException(response.remark());
-            };
-        } finally {
-            response.release();
+        Response response = Response.take(broker.call(RemotingCommand.request(code, header)));
+        if (response.isUnsupported()) {
+            throw new CommandFailed(
+                    "this release of the broker serves no backups: stop it and copy its store");
         }
+        return switch (response.code()) {
+            case ResponseCode.SUCCESS -> response;
+            case ResponseCode.PULL_OFFSET_MOVED -> throw new Expired(response.remark());
+            default -> throw new IOException(response.remark());
+        };
     }
 }

@@ -57,7 +57,7 @@ record PeerStatus(
 
     private static PeerStatus read(RemotingCommand response) {
         try {
-            if (response.code() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+            if (ResponseCode.isUnsupported(response.code(), response.remark())) {
                 return UNSUPPORTED;
             }
             if (response.code() != ResponseCode.SUCCESS) {
