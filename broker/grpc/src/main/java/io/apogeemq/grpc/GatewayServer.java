@@ -1,28 +1,9 @@
 package io.apogeemq.grpc;
 
-import apache.rocketmq.v2.AckMessageRequest;
-import apache.rocketmq.v2.AckMessageResponse;
-import apache.rocketmq.v2.ChangeInvisibleDurationRequest;
-import apache.rocketmq.v2.ChangeInvisibleDurationResponse;
-import apache.rocketmq.v2.EndTransactionRequest;
-import apache.rocketmq.v2.EndTransactionResponse;
-import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueRequest;
-import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueResponse;
-import apache.rocketmq.v2.HeartbeatRequest;
-import apache.rocketmq.v2.HeartbeatResponse;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessagingServiceGrpc;
-import apache.rocketmq.v2.NotifyClientTerminationRequest;
-import apache.rocketmq.v2.NotifyClientTerminationResponse;
-import apache.rocketmq.v2.QueryAssignmentRequest;
-import apache.rocketmq.v2.QueryAssignmentResponse;
-import apache.rocketmq.v2.QueryRouteRequest;
-import apache.rocketmq.v2.QueryRouteResponse;
-import apache.rocketmq.v2.RecallMessageRequest;
-import apache.rocketmq.v2.RecallMessageResponse;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.SendMessageRequest;
-import apache.rocketmq.v2.SendMessageResponse;
 import apache.rocketmq.v2.TelemetryCommand;
 import apache.rocketmq.v2.ThreadStackTrace;
 import io.apogeemq.common.concurrent.BoundedExecutor;
@@ -120,33 +101,18 @@ final class GatewayServer {
 
     private static Rpcs rpcs(int maxMessageBytes) {
         Rpcs rpcs = new Rpcs();
-        rpcs.unary(
-                MessagingServiceGrpc.getQueryRouteMethod(),
-                RequestReader.of(QueryRouteRequest.parser()),
-                status -> QueryRouteResponse.newBuilder().setStatus(status).build(),
-                RouteQueries::route);
-        rpcs.unary(
-                MessagingServiceGrpc.getQueryAssignmentMethod(),
-                RequestReader.of(QueryAssignmentRequest.parser()),
-                status -> QueryAssignmentResponse.newBuilder().setStatus(status).build(),
-                RouteQueries::assignment);
+        rpcs.unary(MessagingServiceGrpc.getQueryRouteMethod(), RouteQueries::route);
+        rpcs.unary(MessagingServiceGrpc.getQueryAssignmentMethod(), RouteQueries::assignment);
         rpcs.stream(
                 MessagingServiceGrpc.getTelemetryMethod(),
                 RequestReader.withBulk(
                         TelemetryCommand.parser(),
                         TelemetryCommand.THREAD_STACK_TRACE_FIELD_NUMBER,
                         ThreadStackTrace.THREAD_STACK_TRACE_FIELD_NUMBER),
-                status -> TelemetryCommand.newBuilder().setStatus(status).build(),
                 (call, out) -> new Telemetry(call, out, maxMessageBytes));
-        rpcs.unary(
-                MessagingServiceGrpc.getHeartbeatMethod(),
-                RequestReader.of(HeartbeatRequest.parser()),
-                status -> HeartbeatResponse.newBuilder().setStatus(status).build(),
-                Registration::heartbeat);
+        rpcs.unary(MessagingServiceGrpc.getHeartbeatMethod(), Registration::heartbeat);
         rpcs.unary(
                 MessagingServiceGrpc.getNotifyClientTerminationMethod(),
-                RequestReader.of(NotifyClientTerminationRequest.parser()),
-                status -> NotifyClientTerminationResponse.newBuilder().setStatus(status).build(),
                 (call, request) -> Registration.termination(call));
         rpcs.unary(
                 MessagingServiceGrpc.getSendMessageMethod(),
@@ -154,40 +120,17 @@ final class GatewayServer {
                         SendMessageRequest.parser(),
                         SendMessageRequest.MESSAGES_FIELD_NUMBER,
                         Message.BODY_FIELD_NUMBER),
-                status -> SendMessageResponse.newBuilder().setStatus(status).build(),
                 new Sends(maxMessageBytes)::send);
-        rpcs.unary(
-                MessagingServiceGrpc.getEndTransactionMethod(),
-                RequestReader.of(EndTransactionRequest.parser()),
-                status -> EndTransactionResponse.newBuilder().setStatus(status).build(),
-                Decisions::endTransaction);
-        rpcs.unary(
-                MessagingServiceGrpc.getRecallMessageMethod(),
-                RequestReader.of(RecallMessageRequest.parser()),
-                status -> RecallMessageResponse.newBuilder().setStatus(status).build(),
-                Decisions::recall);
+        rpcs.unary(MessagingServiceGrpc.getEndTransactionMethod(), Decisions::endTransaction);
+        rpcs.unary(MessagingServiceGrpc.getRecallMessageMethod(), Decisions::recall);
         rpcs.stream(
                 MessagingServiceGrpc.getReceiveMessageMethod(),
                 RequestReader.of(ReceiveMessageRequest.parser()),
-                Receive::status,
                 (call, out) -> new Receive(call, out, maxMessageBytes));
-        rpcs.unary(
-                MessagingServiceGrpc.getAckMessageMethod(),
-                RequestReader.of(AckMessageRequest.parser()),
-                status -> AckMessageResponse.newBuilder().setStatus(status).build(),
-                Settlements::ack);
-        rpcs.unary(
-                MessagingServiceGrpc.getChangeInvisibleDurationMethod(),
-                RequestReader.of(ChangeInvisibleDurationRequest.parser()),
-                status -> ChangeInvisibleDurationResponse.newBuilder().setStatus(status).build(),
-                Settlements::change);
+        rpcs.unary(MessagingServiceGrpc.getAckMessageMethod(), Settlements::ack);
+        rpcs.unary(MessagingServiceGrpc.getChangeInvisibleDurationMethod(), Settlements::change);
         rpcs.unary(
                 MessagingServiceGrpc.getForwardMessageToDeadLetterQueueMethod(),
-                RequestReader.of(ForwardMessageToDeadLetterQueueRequest.parser()),
-                status ->
-                        ForwardMessageToDeadLetterQueueResponse.newBuilder()
-                                .setStatus(status)
-                                .build(),
                 Settlements::deadLetter);
         return rpcs;
     }

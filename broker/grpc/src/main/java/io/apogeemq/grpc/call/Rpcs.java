@@ -1,6 +1,10 @@
 package io.apogeemq.grpc.call;
 
+import apache.rocketmq.v2.HeartbeatResponse;
 import apache.rocketmq.v2.Status;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
 import io.apogeemq.grpc.status.Refusal;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
@@ -44,14 +48,18 @@ public final class Rpcs extends HandlerRegistry {
 
     /** Adds an RPC with one request and one response. Its handler throws or fails to refuse. */
     public <Q, R> void unary(
+            MethodDescriptor<Q, R> method, BiFunction<Call, Q, CompletableFuture<R>> handler) {
+        unary(method, RequestReader.of(parser(method.getRequestMarshaller())), handler);
+    }
+
+    /** The same for a request that may be large. */
+    public <Q, R> void unary(
             MethodDescriptor<Q, R> method,
             RequestReader<Q> reader,
-            Function<Status, R> refusals,
             BiFunction<Call, Q, CompletableFuture<R>> handler) {
         stream(
                 method,
                 reader,
-                refusals,
                 (call, out) ->
                         request ->
                                 call.keepMemoryFor(handler.apply(call, request))
@@ -73,14 +81,31 @@ public final class Rpcs extends HandlerRegistry {
     public <Q, R> void stream(
             MethodDescriptor<Q, R> method,
             RequestReader<Q> reader,
-            Function<Status, R> refusals,
             BiFunction<Call, Responses<R>, StreamHandler<Q>> handlers) {
-        Definition<Q, R> definition = new Definition<>(reader, refusals, handlers);
+        Parser<R> responses = parser(method.getResponseMarshaller());
+        Definition<Q, R> definition =
+                new Definition<>(reader, status -> withOnly(status, responses), handlers);
         byName.put(
                 method.getFullMethodName(),
                 ServerMethodDefinition.create(
                         method.toBuilder(UNPARSED, method.getResponseMarshaller()).build(),
                         (stream, headers) -> start(stream, headers, definition)));
+    }
+
+    @SuppressWarnings("unchecked") // the prototype is a T
+    private static <T> Parser<T> parser(MethodDescriptor.Marshaller<T> generated) {
+        T prototype = ((MethodDescriptor.PrototypeMarshaller<T>) generated).getMessagePrototype();
+        return (Parser<T>) ((MessageLite) prototype).getParserForType();
+    }
+
+    /** Every response of the protocol has its status in field 1, so all encode it alike. */
+    private static <R> R withOnly(Status status, Parser<R> responses) {
+        try {
+            return responses.parseFrom(
+                    HeartbeatResponse.newBuilder().setStatus(status).build().toByteString());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("a response has no status in field 1", e);
+        }
     }
 
     private static <Q, R> ServerCall.Listener<InputStream> start(

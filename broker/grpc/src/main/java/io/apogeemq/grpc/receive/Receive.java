@@ -78,7 +78,7 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
         this.maxMessageBytes = maxMessageBytes;
     }
 
-    public static ReceiveMessageResponse status(Status status) {
+    private static ReceiveMessageResponse status(Status status) {
         return ReceiveMessageResponse.newBuilder().setStatus(status).build();
     }
 

@@ -166,9 +166,7 @@ public final class BrokerRequests {
         body.whenComplete(
                 (done, failure) -> {
                     if (failure == null) {
-                        reply.send(
-                                RemotingCommand.response(
-                                        ResponseCode.SUCCESS, null, null, done.toJson()));
+                        reply.succeedWith(done);
                     } else {
                         reply.fail(ResponseCode.SYSTEM_ERROR, failure.getCause().getMessage());
                     }
