@@ -314,56 +314,31 @@ public record BrokerConfig(
 
     /** A copy with other limits for pulls. */
     BrokerConfig withPull(PullConfig other) {
-        return new BrokerConfig(
-                identity,
-                bindAddress,
-                topics,
-                send,
-                other,
-                registration,
-                store,
-                timers,
-                configDir,
-                values,
-                file);
+        return copy(identity, other, registration, store);
     }
 
     /** A copy with registration intervals that operators can't set. */
     BrokerConfig withRegistration(UnaryOperator<RegistrationConfig> change) {
-        return new BrokerConfig(
-                identity,
-                bindAddress,
-                topics,
-                send,
-                pull,
-                change.apply(registration),
-                store,
-                timers,
-                configDir,
-                values,
-                file);
+        return copy(identity, pull, change.apply(registration), store);
     }
 
     /** A copy with store settings that have no key. */
     BrokerConfig withStore(UnaryOperator<StoreConfig> change) {
-        return new BrokerConfig(
-                identity,
-                bindAddress,
-                topics,
-                send,
-                pull,
-                registration,
-                change.apply(store),
-                timers,
-                configDir,
-                values,
-                file);
+        return copy(identity, pull, registration, change.apply(store));
     }
 
     /** A copy with another port. */
     BrokerConfig onPort(int port) {
+        return copy(identity.withPort(port), pull, registration, store);
+    }
+
+    private BrokerConfig copy(
+            BrokerIdentity identity,
+            PullConfig pull,
+            RegistrationConfig registration,
+            StoreConfig store) {
         return new BrokerConfig(
-                identity.withPort(port),
+                identity,
                 bindAddress,
                 topics,
                 send,

@@ -148,7 +148,7 @@ final class AccountAdmin {
                         broker.brokerName(),
                         broker.address(),
                         broker.clusterName());
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, header));
+        reply.succeed(header);
     }
 
     void accounts(RemotingCommand request, Reply reply) {

@@ -1,7 +1,5 @@
 package io.apogeemq.broker.access;
 
-import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.server.Reply;
 import java.util.List;
@@ -12,7 +10,7 @@ final class Answers {
     private Answers() {}
 
     static void body(Reply reply, JsonBody body) {
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, body.toJson()));
+        reply.succeedWith(body);
     }
 
     /** What is not found is a success without a body. */
@@ -31,6 +29,6 @@ final class Answers {
     }
 
     static void done(Reply reply) {
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+        reply.succeed();
     }
 }

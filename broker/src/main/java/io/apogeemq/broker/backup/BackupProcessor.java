@@ -82,9 +82,7 @@ public final class BackupProcessor {
                         (done, failure) -> {
                             if (failure == null) {
                                 add(session);
-                                reply.send(
-                                        RemotingCommand.response(
-                                                ResponseCode.SUCCESS, null, header));
+                                reply.succeed(header);
                             } else {
                                 refuseUnconfirmed(reply);
                             }
@@ -123,11 +121,7 @@ public final class BackupProcessor {
         if (range.from() < store.replicaLog().firstOffset()) {
             throw missing(range.from());
         }
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS,
-                        null,
-                        new BackupRangeResponseHeader(last.endOffset(), last.crc32())));
+        reply.succeed(new BackupRangeResponseHeader(last.endOffset(), last.crc32()));
     }
 
     private static void refuseUnconfirmed(Reply reply) {
@@ -196,11 +190,6 @@ public final class BackupProcessor {
     }
 
     private static void answer(Reply reply, long from, byte[] part) {
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS,
-                        null,
-                        BackupRangeResponseHeader.of(from, part),
-                        part));
+        reply.succeed(BackupRangeResponseHeader.of(from, part), part);
     }
 }

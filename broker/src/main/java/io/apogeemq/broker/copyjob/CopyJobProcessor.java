@@ -18,7 +18,6 @@ import io.apogeemq.broker.redelivery.PopRetries;
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
@@ -72,22 +71,19 @@ final class CopyJobProcessor implements RequestProcessor {
         String name = header.name();
         switch (header.action()) {
             case STATUS -> {
-                reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, list(name)));
+                reply.succeed(null, list(name));
                 return;
             }
             case SIZE -> {
                 long bytes = size(CopyOrder.fromJson(request.bodyBytes()));
-                reply.send(
-                        RemotingCommand.response(
-                                ResponseCode.SUCCESS, null, new CopySizeHeader(bytes)));
+                reply.succeed(new CopySizeHeader(bytes));
                 return;
             }
             case CHECK -> {
                 check(
                         CopyOrder.fromJson(request.bodyBytes()),
                         CopySizeHeader.read(request.fields()));
-                reply.send(
-                        RemotingCommand.response(ResponseCode.SUCCESS, null, CommandHeader.EMPTY));
+                reply.succeed(CommandHeader.EMPTY);
                 return;
             }
             case START -> name = start(CopyOrder.fromJson(request.bodyBytes()));

@@ -5,7 +5,6 @@ import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageReads;
-import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.timer.DueTimers;
 import java.util.Optional;
 
@@ -55,11 +54,9 @@ record Carried(long origin, long wheelMillis) {
     /** Notes the carried copies among the timers of a second, each once. */
     static void findIn(DueTimers due, MessageReads store) {
         for (long at = due.pollCarried(); at >= 0; at = due.pollCarried()) {
-            try (MappedSlice slice = store.record(at).orElse(null)) {
-                if (slice != null) {
-                    due.newestCopies().put(originOf(SourceRecord.of(slice)), at);
-                }
-            }
+            long copyAt = at;
+            SourceRecord.read(store, at, Carried::originOf)
+                    .ifPresent(origin -> due.newestCopies().put(origin, copyAt));
         }
     }
 

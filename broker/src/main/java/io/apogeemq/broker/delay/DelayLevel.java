@@ -12,8 +12,6 @@ import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Delivers the messages of one delay level when they are due. They wait in a queue of
@@ -26,7 +24,6 @@ import org.slf4j.LoggerFactory;
  * skipped, so that it does not hold up the messages behind it; it can still be found by its id.
  */
 final class DelayLevel implements TimedWork {
-    private static final Logger log = LoggerFactory.getLogger(DelayLevel.class);
     private static final int MESSAGES_PER_RUN = 100;
     private static final int BYTES_PER_RUN = 1 << 20;
     private static final long RETRY_MILLIS = 100;
@@ -149,13 +146,10 @@ final class DelayLevel implements TimedWork {
     private boolean deliver(ReadResult.Found found) {
         long delivered = nextOffset;
         boolean isComplete = true;
-        for (MappedSlice slice : found.slices()) {
-            for (SourceRecord message : SourceRecord.allOf(slice)) {
-                if (isComplete && isDone(message)) {
-                    delivered = message.queueOffset() + 1;
-                } else {
-                    isComplete = false;
-                }
+        for (SourceRecord message : SourceRecord.allOf(found)) {
+            isComplete = isComplete && isDone(message);
+            if (isComplete) {
+                delivered = message.queueOffset() + 1;
             }
         }
         store.publish(); // if it fails, the offset stays
@@ -168,24 +162,9 @@ final class DelayLevel implements TimedWork {
         if (copied.contains(message.physicalOffset()) || copier.isOrphan(message)) {
             return true;
         }
-        Optional<Copy> copy = Copy.toRealTopic(message);
-        if (copy.isEmpty()) {
-            log.error(
-                    "delayed message names no topic and is skipped physicalOffset={}",
-                    message.physicalOffset());
-            return true;
-        }
-        copier.stage(copy.get(), receipt);
-        if (receipt.isStored() || !receipt.reason().isAboutMessage()) {
-            return receipt.isStored();
-        }
-        log.error(
-                "delayed message can't be stored in its topic and is skipped topic={}"
-                        + " physicalOffset={} reason={}",
-                copy.get().topic(),
-                message.physicalOffset(),
-                receipt.detail());
-        return true;
+        Optional<Copy> copy = DueCopies.of(message);
+        copy.ifPresent(it -> copier.stage(it, receipt));
+        return copy.isEmpty() || DueCopies.isSettled(copy.get(), receipt);
     }
 
     /**

@@ -62,16 +62,24 @@ public final class DeliveryProgress implements TimedWork, AutoCloseable {
             MessageStore store,
             Executor executor,
             Clock clock) {
-        this.file =
-                new JsonTable<>(
-                        files, configDir.resolve("delayOffset.json"), DelayOffsetTable::read);
+        this.file = file(files, configDir);
         this.store = store;
         this.executor = executor;
         this.clock = clock;
-        Optional<DelayOffsetTable> found = file.loadIfReadable();
-        this.loaded =
-                found.orElseGet(() -> new DelayOffsetTable(DataVersion.NONE, new TreeMap<>(), 0));
+        this.loaded = load(file);
         this.saved = loaded;
+    }
+
+    /** The file, in which a slave keeps the progress of its master. */
+    public static JsonTable<DelayOffsetTable> file(DurableFiles files, Path configDir) {
+        return new JsonTable<>(
+                files, configDir.resolve("delayOffset.json"), DelayOffsetTable::read);
+    }
+
+    /** Without a readable file, nothing counts as delivered. */
+    public static DelayOffsetTable load(JsonTable<DelayOffsetTable> file) {
+        return file.loadIfReadable()
+                .orElseGet(() -> new DelayOffsetTable(DataVersion.NONE, new TreeMap<>(), 0));
     }
 
     /** Where each level continues. */

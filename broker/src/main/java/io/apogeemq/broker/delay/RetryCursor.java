@@ -4,7 +4,6 @@ import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
-import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
@@ -74,9 +73,7 @@ final class RetryCursor {
                                 topic, queueId, offset, messages, BYTES_PER_READ, EntryFilter.ALL));
         if (result instanceof ReadResult.Found found) {
             try (found) {
-                for (MappedSlice slice : found.slices()) {
-                    SourceRecord.allOf(slice).forEach(this::report);
-                }
+                SourceRecord.allOf(found).forEach(this::report);
             }
             hasMissed |= found.nextOffset() - offset > found.messages();
             return found.nextOffset();

@@ -140,13 +140,10 @@ final class TimerMessages {
         }
         int end = Math.min(due.size(), readAhead + READ_AHEAD_PER_RUN);
         while (readAhead < end) {
-            try (MappedSlice slice = store.record(due.physicalOffset(readAhead++)).orElse(null)) {
-                Optional<Copy> copy =
-                        slice == null ? Optional.empty() : Copy.toRealTopic(SourceRecord.of(slice));
-                if (copy.isPresent()) {
-                    withTimes(copy.get(), now);
-                }
-            }
+            SourceRecord.read(
+                    store,
+                    due.physicalOffset(readAhead++),
+                    message -> Copy.toRealTopic(message).map(copy -> withTimes(copy, now)));
         }
         return readAhead < due.size() ? 1 : next * 1000 - now;
     }
@@ -207,11 +204,8 @@ final class TimerMessages {
     }
 
     private boolean deliver(SourceRecord message, long dueMillis) {
-        Optional<Copy> copy = Copy.toRealTopic(message).map(Carried::unmarked);
+        Optional<Copy> copy = DueCopies.of(message).map(Carried::unmarked);
         if (copy.isEmpty()) {
-            log.error(
-                    "delayed message names no topic and is skipped physicalOffset={}",
-                    message.physicalOffset());
             return true;
         }
         long now = clock.millis();
@@ -270,15 +264,6 @@ final class TimerMessages {
         if (!receipt.isStored() && receipt.reason() == RefusalReason.PROPERTIES_TOO_LARGE) {
             copier.stage(plain, receipt);
         }
-        if (receipt.isStored() || !receipt.reason().isAboutMessage()) {
-            return receipt.isStored();
-        }
-        log.error(
-                "delayed message can't be stored in its topic and is skipped topic={}"
-                        + " physicalOffset={} reason={}",
-                copy.topic(),
-                copy.source().physicalOffset(),
-                receipt.detail());
-        return true;
+        return DueCopies.isSettled(copy, receipt);
     }
 }

@@ -100,9 +100,7 @@ public final class TimerProgress {
     /** Handles GET_TIMER_CHECK_POINT (60). */
     public void show(RemotingCommand request, Reply reply) {
         saved.ifPresentOrElse(
-                body ->
-                        reply.send(
-                                RemotingCommand.response(ResponseCode.SUCCESS, null, null, body)),
+                body -> reply.succeed(null, body),
                 () -> reply.fail(ResponseCode.SYSTEM_ERROR, "this slave has no timer progress"));
     }
 }

@@ -12,7 +12,6 @@ import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreException;
-import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
@@ -216,10 +215,8 @@ public final class Timers implements TimedWork, AutoCloseable {
                                 EntryFilter.ALL));
         if (result instanceof ReadResult.Found found) {
             try (found) {
-                for (MappedSlice slice : found.slices()) {
-                    for (SourceRecord record : SourceRecord.allOf(slice)) {
-                        takeIn(record);
-                    }
+                for (SourceRecord record : SourceRecord.allOf(found)) {
+                    takeIn(record);
                 }
             }
             skipTo(found.nextOffset());

@@ -49,12 +49,8 @@ public final class ConsumerListProcessor {
             reply.fail(ResponseCode.SYSTEM_ERROR, "no consumer for this group, " + group);
             return;
         }
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS,
-                        null,
-                        CommandHeader.EMPTY,
-                        new GetConsumerListByGroupResponseBody(clientIds).toJson()));
+        reply.succeed(
+                CommandHeader.EMPTY, new GetConsumerListByGroupResponseBody(clientIds).toJson());
     }
 
     /** Handles CHECK_CLIENT_CONFIG. */
@@ -62,6 +58,6 @@ public final class ConsumerListProcessor {
         SubscriptionData wanted =
                 CheckClientConfigBody.fromJson(request.bodyBytes()).subscriptionData();
         filters.filter(wanted.expressionType(), wanted.subString()); // refuses invalid ones
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+        reply.succeed();
     }
 }

@@ -63,14 +63,7 @@ public final class ServerRebalance {
                                                         + "' is not known here: use AVG or"
                                                         + " AVG_BY_CIRCLE"));
         routes.find(asked.topic())
-                .thenAccept(
-                        route ->
-                                reply.send(
-                                        RemotingCommand.response(
-                                                ResponseCode.SUCCESS,
-                                                null,
-                                                null,
-                                                answer(asked, allocation, route).toJson())));
+                .thenAccept(route -> reply.succeedWith(answer(asked, allocation, route)));
     }
 
     private QueryAssignmentResponseBody answer(

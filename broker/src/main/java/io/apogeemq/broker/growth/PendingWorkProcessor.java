@@ -5,7 +5,6 @@ import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.growth.GroupOffsets;
 import io.apogeemq.remoting.protocol.growth.PendingWork;
@@ -74,7 +73,7 @@ final class PendingWorkProcessor implements RequestProcessor {
         var answer =
                 new PendingWork(
                         stats.sentTotal(), waiting, delayed.timersFrom(), found, continueAfter);
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, answer.toJson()));
+        reply.succeedWith(answer);
     }
 
     private List<TopicConfig> wanted(PendingWorkRequestHeader asked) {

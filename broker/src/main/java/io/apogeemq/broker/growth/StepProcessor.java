@@ -71,7 +71,7 @@ final class StepProcessor {
 
     void list(RemotingCommand request, Reply reply) {
         byte[] body = state.journal().read(plans::all).toJson();
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, body));
+        reply.succeed(null, body);
     }
 
     void record(RemotingCommand request, Reply reply) {

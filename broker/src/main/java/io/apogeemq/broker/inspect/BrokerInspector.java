@@ -1,6 +1,7 @@
 package io.apogeemq.broker.inspect;
 
 import io.apogeemq.broker.config.RetentionKeys;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.GroupFeature;
@@ -44,18 +45,12 @@ final class BrokerInspector {
     private final LagFeature lag;
     private final LogGrowth growth;
 
-    BrokerInspector(
-            FeatureHost host,
-            TopicConfigs topics,
-            GroupFeature groups,
-            ConsumerOffsets offsets,
-            LagFeature lag,
-            LogGrowth growth) {
-        this.host = host;
+    BrokerInspector(Core core, LagFeature lag, LogGrowth growth) {
+        this.host = core.host();
         this.store = host.store();
-        this.topics = topics;
-        this.groups = groups;
-        this.offsets = offsets;
+        this.topics = core.topics().configs();
+        this.groups = core.groups();
+        this.offsets = core.offsets().committed();
         this.lag = lag;
         this.growth = growth;
     }

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.inspect;
 
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.flow.GroupPace;
 import io.apogeemq.broker.flow.ReadQuotas;
@@ -38,19 +39,12 @@ final class GroupInspector {
     private final FilterProbe probe;
     private final long countsSinceMillis; // an earlier process or master has served before
 
-    GroupInspector(
-            FeatureHost host,
-            TopicConfigs topics,
-            GroupFeature groups,
-            ConsumerOffsets offsets,
-            BrokerStats stats,
-            ReadQuotas quotas,
-            StallWatch stalls) {
-        this.host = host;
-        this.topics = topics;
-        this.groups = groups;
-        this.offsets = offsets;
-        this.stats = stats;
+    GroupInspector(Core core, ReadQuotas quotas, StallWatch stalls) {
+        this.host = core.host();
+        this.topics = core.topics().configs();
+        this.groups = core.groups();
+        this.offsets = core.offsets().committed();
+        this.stats = core.stats().counters();
         this.quotas = quotas;
         this.stalls = stalls;
         this.probe = new FilterProbe(host.store(), groups.filters());

@@ -13,23 +13,13 @@ import io.apogeemq.broker.flow.FlowFeature;
 import io.apogeemq.broker.lag.LagFeature;
 import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.remoting.access.Permission;
-import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
-import io.apogeemq.remoting.server.Reply;
 
 /** Tells tools why a group stands still, and which groups are in trouble. */
 public final class InspectFeature {
     public InspectFeature(Core core, FlowFeature flow, PopFeature pops, LagFeature lag) {
         FeatureHost host = core.host();
-        var stalls =
-                new StallWatch(
-                        host,
-                        core.topics().configs(),
-                        core.groups(),
-                        core.offsets().committed(),
-                        pops);
+        var stalls = new StallWatch(core, pops);
         var growth = new LogGrowth(host.store().offsets().max());
         host.every(StallWatch.INTERVAL, "stalls", stalls::sampleAll, host.admin());
         host.every(
@@ -37,41 +27,22 @@ public final class InspectFeature {
                 "log-growth",
                 () -> growth.sample(host.store().offsets().max()));
 
-        var group =
-                new GroupInspector(
-                        host,
-                        core.topics().configs(),
-                        core.groups(),
-                        core.offsets().committed(),
-                        core.stats().counters(),
-                        flow.reads(),
-                        stalls);
-        var broker =
-                new BrokerInspector(
-                        host,
-                        core.topics().configs(),
-                        core.groups(),
-                        core.offsets().committed(),
-                        lag,
-                        growth);
+        var group = new GroupInspector(core, flow.reads(), stalls);
+        var broker = new BrokerInspector(core, lag, growth);
         host.serve(
                 INSPECT_GROUP,
                 (request, reply) -> {
                     var header = ConsumerGroupHeader.read(request.fields());
-                    answer(reply, group.inspect(header.consumerGroup()));
+                    reply.succeedWith(group.inspect(header.consumerGroup()));
                 },
                 Permission.group("consumerGroup", SUB, GET),
                 ADMIN,
                 ANY_ROLE);
         host.serve(
                 INSPECT_BROKER,
-                (request, reply) -> answer(reply, broker.inspect()),
+                (request, reply) -> reply.succeedWith(broker.inspect()),
                 Permission.cluster(GET),
                 ADMIN,
                 ANY_ROLE);
-    }
-
-    private static void answer(Reply reply, JsonBody body) {
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, body.toJson()));
     }
 }

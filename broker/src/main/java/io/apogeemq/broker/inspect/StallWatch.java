@@ -1,6 +1,6 @@
 package io.apogeemq.broker.inspect;
 
-import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.ConsumerOffsets;
@@ -52,18 +52,13 @@ final class StallWatch {
     private final PopFeature pops;
     private final ConcurrentMap<String, Watched> byGroup = new ConcurrentHashMap<>();
 
-    StallWatch(
-            FeatureHost host,
-            TopicConfigs topics,
-            GroupFeature groups,
-            ConsumerOffsets offsets,
-            PopFeature pops) {
+    StallWatch(Core core, PopFeature pops) {
         this.pops = pops;
-        this.store = host.store();
-        this.clock = host.clock();
-        this.topics = topics;
-        this.groups = groups;
-        this.offsets = offsets;
+        this.store = core.host().store();
+        this.clock = core.host().clock();
+        this.topics = core.topics().configs();
+        this.groups = core.groups();
+        this.offsets = core.offsets().committed();
     }
 
     void sampleAll() {

@@ -1,12 +1,12 @@
 package io.apogeemq.broker.lag;
 
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicName;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.lag.GetLagRequestHeader;
 import io.apogeemq.remoting.protocol.lag.GroupSummaries;
@@ -40,23 +40,17 @@ final class GroupSummaryRequests {
     private final MessageReads store;
     private final BrokerStats stats;
 
-    GroupSummaryRequests(
-            LagCalculator calculator,
-            GroupFeature groups,
-            TopicConfigs topics,
-            MessageReads store,
-            BrokerStats stats) {
+    GroupSummaryRequests(Core core, LagCalculator calculator) {
         this.calculator = calculator;
-        this.groups = groups;
-        this.topics = topics;
-        this.store = store;
-        this.stats = stats;
+        this.groups = core.groups();
+        this.topics = core.topics().configs();
+        this.store = core.host().store();
+        this.stats = core.stats().counters();
     }
 
     /** Handles the request. */
     void list(RemotingCommand request, Reply reply) {
-        byte[] body = page(GetLagRequestHeader.read(request.fields()).afterGroup()).toJson();
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, body));
+        reply.succeedWith(page(GetLagRequestHeader.read(request.fields()).afterGroup()));
     }
 
     private GroupSummaries page(String afterGroup) {

@@ -51,17 +51,11 @@ public final class LagFeature {
                         groups.consumers(),
                         offsets.committed(),
                         pops,
-                        new WantedMessages(host.store(), groups.consumers(), groups.filters()),
+                        new WantedMessages(core),
                         retries);
         host.every(Pace.SAMPLE_INTERVAL, "pace", calculator::samplePaces, host.admin());
 
-        var requests =
-                new LagRequests(
-                        calculator,
-                        offsets.committed(),
-                        core.topics().configs(),
-                        core.stats().counters(),
-                        host.identity());
+        var requests = new LagRequests(core, calculator);
         host.serve(GET_LAG, requests::lag, lagPermission(offsets), ADMIN, ANY_ROLE);
         host.serve(
                 GET_CONSUME_STATS,
@@ -76,13 +70,7 @@ public final class LagFeature {
                 ADMIN,
                 ANY_ROLE);
 
-        var summaries =
-                new GroupSummaryRequests(
-                        calculator,
-                        groups,
-                        core.topics().configs(),
-                        host.store(),
-                        core.stats().counters());
+        var summaries = new GroupSummaryRequests(core, calculator);
         host.serve(
                 LIST_GROUP_SUMMARIES, summaries::list, Permission.listing(GROUP), ADMIN, ANY_ROLE);
     }

@@ -1,6 +1,7 @@
 package io.apogeemq.broker.lag;
 
 import io.apogeemq.broker.config.BrokerIdentity;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.topic.TopicConfigs;
@@ -10,7 +11,6 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.FrameDecoder;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.protocol.admin.BrokerConsumeStats;
 import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import io.apogeemq.remoting.protocol.admin.GetBrokerConsumeStatsRequestHeader;
@@ -50,22 +50,17 @@ final class LagRequests {
     private final BrokerStats stats;
     private final BrokerIdentity identity;
 
-    LagRequests(
-            LagCalculator calculator,
-            ConsumerOffsets offsets,
-            TopicConfigs topics,
-            BrokerStats stats,
-            BrokerIdentity identity) {
+    LagRequests(Core core, LagCalculator calculator) {
         this.calculator = calculator;
-        this.offsets = offsets;
-        this.topics = topics;
-        this.stats = stats;
-        this.identity = identity;
+        this.offsets = core.offsets().committed();
+        this.topics = core.topics().configs();
+        this.stats = core.stats().counters();
+        this.identity = core.host().identity();
     }
 
     /** Handles GET_LAG. */
     void lag(RemotingCommand request, Reply reply) {
-        answer(reply, page(GetLagRequestHeader.read(request.fields())));
+        reply.succeedWith(page(GetLagRequestHeader.read(request.fields())));
     }
 
     private LagReport page(GetLagRequestHeader asked) {
@@ -126,7 +121,7 @@ final class LagRequests {
             table.putAll(progress(topic, calculator.queues(group, topic)));
             consumeTps += stats.consumeRate(group, topic.topicName());
         }
-        answer(reply, new ConsumeStats(table, consumeTps));
+        reply.succeedWith(new ConsumeStats(table, consumeTps));
     }
 
     private Collection<String> wantedTopics(GetConsumeStatsRequestHeader header) {
@@ -158,8 +153,7 @@ final class LagRequests {
             }
         }
         Lag total = Lag.sum(sums.stream());
-        answer(
-                reply,
+        reply.succeedWith(
                 new BrokerConsumeStats(
                         identity.address(), total.behind(), total.inFlight(), byGroup));
     }
@@ -192,9 +186,5 @@ final class LagRequests {
                     queue.progress());
         }
         return table;
-    }
-
-    private static void answer(Reply reply, JsonBody body) {
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, body.toJson()));
     }
 }

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.lag;
 
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.filter.FilterTable;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
@@ -72,10 +73,10 @@ final class WantedMessages {
     private final FilterTable filters;
     private final Map<Row, Known> known = new ConcurrentHashMap<>();
 
-    WantedMessages(MessageStore store, ConsumerGroups consumers, FilterTable filters) {
-        this.store = store;
-        this.consumers = consumers;
-        this.filters = filters;
+    WantedMessages(Core core) {
+        this.store = core.host().store();
+        this.consumers = core.groups().consumers();
+        this.filters = core.groups().filters();
     }
 
     /** Notes the filter that the members have now, if there are any. */

@@ -2,6 +2,7 @@ package io.apogeemq.broker.metrics;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.TimerStats;
 import io.apogeemq.broker.delay.Timers;
 import io.apogeemq.broker.stats.BrokerStats;
@@ -50,19 +51,13 @@ final class RuntimeTable {
      * The uptime starts now.
      *
      * @param timers of a master
-     * @param declared the rows of features
      */
-    RuntimeTable(
-            MessageStore store,
-            BrokerStats stats,
-            Optional<Timers> timers,
-            Supplier<Map<String, String>> declared,
-            Clock clock) {
-        this.declared = requireNonNull(declared, "declared");
-        this.store = requireNonNull(store, "store");
-        this.stats = requireNonNull(stats, "stats");
+    RuntimeTable(Core core, Optional<Timers> timers) {
+        this.declared = core.stats()::statusRows;
+        this.store = core.host().store();
+        this.stats = core.stats().counters();
         this.timers = requireNonNull(timers, "timers");
-        this.clock = requireNonNull(clock, "clock");
+        this.clock = core.host().clock();
         this.startedMillis = clock.millis();
     }
 

@@ -12,7 +12,13 @@ import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.replication.FollowerFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.admin.BrokerStatsData;
+import io.apogeemq.remoting.protocol.admin.ViewBrokerStatsDataRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
+import io.apogeemq.remoting.server.Reply;
+import java.util.Optional;
 
 /** Reports the state and traffic of the broker to RocketMQ's tools. */
 public final class StatusFeature {
@@ -20,20 +26,37 @@ public final class StatusFeature {
         FeatureHost host = core.host();
         StatsFeature stats = core.stats();
         stats.addStatusRows(follower.status()::rows);
-        var runtime =
-                new RuntimeTable(
-                        host.store(),
-                        stats.counters(),
-                        delays.timers(),
-                        stats::statusRows,
-                        host.clock());
-        var traffic = new StatsAdmin(stats.counters(), core.topics().configs());
+        var runtime = new RuntimeTable(core, delays.timers());
         host.serve(
                 GET_BROKER_RUNTIME_INFO,
                 (request, reply) -> reply.succeedWith(new KvTable(runtime.rows())),
                 Permission.cluster(GET),
                 ADMIN,
                 ANY_ROLE);
-        host.serve(VIEW_BROKER_STATS_DATA, traffic::view, Permission.cluster(GET), ADMIN, ANY_ROLE);
+        host.serve(
+                VIEW_BROKER_STATS_DATA,
+                (request, reply) -> view(core, request, reply),
+                Permission.cluster(GET),
+                ADMIN,
+                ANY_ROLE);
+    }
+
+    /** One named statistic of the last minute, hour and day. */
+    private static void view(Core core, RemotingCommand request, Reply reply) {
+        var header = ViewBrokerStatsDataRequestHeader.read(request.fields());
+        Optional<BrokerStatsData> data =
+                core.stats()
+                        .counters()
+                        .view(
+                                header.statsName(),
+                                header.statsKey(),
+                                topic -> core.topics().configs().find(topic).isPresent());
+        if (data.isEmpty()) {
+            reply.fail(
+                    ResponseCode.SYSTEM_ERROR,
+                    "The stats <" + header.statsName() + "> <" + header.statsKey() + "> not exist");
+            return;
+        }
+        reply.succeedWith(data.get());
     }
 }

@@ -3,7 +3,6 @@ package io.apogeemq.broker.offset;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
 import io.apogeemq.remoting.server.Reply;
@@ -39,7 +38,7 @@ public final class ForwardedCommits implements RequestProcessor {
                 topics.find(row.topic()).ifPresent(topic -> commit(row, topic, reply.connection()));
             }
         }
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+        reply.succeed();
     }
 
     private void commit(OffsetRow row, TopicConfig topic, Connection slave) {

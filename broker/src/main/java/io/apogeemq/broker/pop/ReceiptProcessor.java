@@ -74,7 +74,7 @@ final class ReceiptProcessor {
                 return;
             }
         }
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+        reply.succeed();
     }
 
     /** Everything is checked before anything is acknowledged. */
@@ -100,7 +100,7 @@ final class ReceiptProcessor {
                 queue.acknowledge(acks.startOffset() + bit, acks.popTime());
             }
         }
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+        reply.succeed();
     }
 
     void change(RemotingCommand request, Reply reply) {
@@ -130,7 +130,7 @@ final class ReceiptProcessor {
         var changed =
                 new ChangeInvisibleTimeResponseHeader(
                         popTime.getAsLong(), deadline - popTime.getAsLong(), receipt.reviveQid());
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, changed));
+        reply.succeed(changed);
     }
 
     private static Receipt parse(String text) {

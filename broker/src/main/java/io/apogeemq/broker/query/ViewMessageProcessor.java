@@ -86,6 +86,6 @@ public final class ViewMessageProcessor {
                     "look message by offset failed, no message starts at " + physicalOffset);
             return;
         }
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, found.get()));
+        reply.succeed(null, found.get());
     }
 }

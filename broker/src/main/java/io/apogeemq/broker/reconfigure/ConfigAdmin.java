@@ -56,12 +56,9 @@ final class ConfigAdmin {
         for (ConfigSetting setting : config.values().settings()) {
             settings.put(setting.key().name(), setting.shownText());
         }
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS,
-                        null,
-                        new GetBrokerConfigResponseHeader(WireJson.text(config.version())),
-                        PropertiesText.write(settings)));
+        reply.succeed(
+                new GetBrokerConfigResponseHeader(WireJson.text(config.version())),
+                PropertiesText.write(settings));
     }
 
     /**

@@ -6,14 +6,18 @@ import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.PropertyScanner;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.append.HostAddress;
 import io.apogeemq.store.append.SourceOffset;
 import io.apogeemq.store.file.MappedSlice;
+import io.apogeemq.store.read.ReadResult;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A record of the log that is to be copied, read in place: its body is never moved to the heap.
@@ -50,6 +54,14 @@ public final class SourceRecord {
         return new SourceRecord(slice.buffer(), 0);
     }
 
+    /** What {@code reader} finds in the record at an offset; empty if none can be read there. */
+    public static <T> Optional<T> read(
+            MessageReads store, long physicalOffset, Function<SourceRecord, T> reader) {
+        try (MappedSlice slice = store.record(physicalOffset).orElse(null)) {
+            return Optional.ofNullable(slice).map(SourceRecord::of).map(reader);
+        }
+    }
+
     /** The verified record at a position of a buffer. */
     public static SourceRecord at(ByteBuffer records, int position) {
         return new SourceRecord(records, position);
@@ -62,6 +74,13 @@ public final class SourceRecord {
         for (int at = 0; at < log.capacity(); at += log.getInt(at)) {
             records.add(new SourceRecord(log, at));
         }
+        return records;
+    }
+
+    /** All records that a read has found, in order. */
+    public static List<SourceRecord> allOf(ReadResult.Found found) {
+        List<SourceRecord> records = new ArrayList<>(found.messages());
+        found.slices().forEach(slice -> records.addAll(allOf(slice)));
         return records;
     }
 

@@ -1,7 +1,7 @@
 package io.apogeemq.broker.registration;
 
 import io.apogeemq.broker.config.BrokerIdentity;
-import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.topic.TopicChangeListener;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
@@ -9,7 +9,6 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.register.BrokerAddressHeader;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.transport.Connection;
@@ -48,23 +47,18 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
     private volatile RegistrationConfig config;
     private volatile List<NamesrvLink> links;
 
-    /**
-     * @param scheduler a single thread; tasks on it are short
-     */
     public NamesrvRegistration(
+            FeatureHost host,
             BrokerIdentity identity,
             RegistrationConfig config,
             TopicConfigs topics,
-            LiveConfig live,
-            long startMillis,
-            Machine machine,
-            ScheduledExecutorService scheduler) {
+            long startMillis) {
         this.identity = identity;
         this.topics = topics;
-        this.scheduler = scheduler;
-        this.client = machine.client(new LostConnections());
-        this.clock = machine.clock();
-        this.body = new RegistrationBody(identity.brokerName(), topics, live, startMillis);
+        this.scheduler = host.scheduler();
+        this.client = host.machine().client(new LostConnections());
+        this.clock = host.machine().clock();
+        this.body = new RegistrationBody(identity.brokerName(), topics, host.live(), startMillis);
         this.config = config;
         this.links = newLinks();
     }

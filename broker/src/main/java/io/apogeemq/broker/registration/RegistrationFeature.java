@@ -31,14 +31,7 @@ public final class RegistrationFeature {
             topics.renewVersion(leadership.epoch());
         }
         nameServers =
-                new NamesrvRegistration(
-                        identity.get(),
-                        config.get(),
-                        topics,
-                        live,
-                        startMillis,
-                        host.machine(),
-                        host.scheduler());
+                new NamesrvRegistration(host, identity.get(), config.get(), topics, startMillis);
 
         live.onChange(() -> change(identity.get(), config.get()));
         host.store().failingTasks().watch("registration", nameServers::trouble);

@@ -3,6 +3,7 @@ package io.apogeemq.broker.replication;
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.Master;
+import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.remoting.machine.Machine;
@@ -72,19 +73,17 @@ public final class Follower implements AutoCloseable {
      * @param master the current one, empty if there is none; may wait for the network
      */
     public Follower(
-            BrokerIdentity identity,
-            MessageStore store,
+            FeatureHost host,
             Optional<LogEpochs> epochs,
             Supplier<Optional<Master>> master,
-            StoreChanges changes,
-            Machine machine) {
-        this.identity = identity;
+            StoreChanges changes) {
+        this.identity = host.identity();
         this.epochs = epochs;
-        this.store = store;
+        this.store = host.store();
         this.master = master;
         this.changes = changes;
         this.shared = new SharedLogMarker(identity, store);
-        this.machine = machine;
+        this.machine = host.machine();
         this.clock = machine.clock();
         this.lastChange = new LastChange(clock, "became a slave");
         this.thread =

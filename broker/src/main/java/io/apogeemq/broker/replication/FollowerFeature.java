@@ -17,11 +17,8 @@ import io.apogeemq.broker.failover.Election;
 import io.apogeemq.broker.failover.Master;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Roles;
-import io.apogeemq.broker.state.JsonTable;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
-import io.apogeemq.store.MessageStore;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -45,26 +42,14 @@ public final class FollowerFeature {
         FeatureHost host = core.host();
         this.host = host;
         this.members = replication.members();
-        MessageStore store = host.store();
         Supplier<DelayOffsetTable> delayOffsets;
         if (host.isMaster()) {
             slave = Optional.empty();
             delayOffsets = delays.deliveries()::progress;
         } else {
-            Follower follower = newFollower(election, changes);
-            Path delayFile = host.configDir().resolve("delayOffset.json");
-            var copies =
-                    new TableCopies(
-                            store,
-                            follower,
-                            core.topics().configs(),
-                            core.groups().configs(),
-                            core.offsets().table(),
-                            core.state().journal(),
-                            new JsonTable<>(store.smallFiles(), delayFile, DelayOffsetTable::read),
-                            delays.copiedProgress(),
-                            changes,
-                            host.machine());
+            var master = election.map(Election::master).orElse(members::master);
+            var follower = new Follower(host, election.map(Election::epochs), master, changes);
+            var copies = new TableCopies(core, follower, delays.copiedProgress(), changes);
             slave = Optional.of(new Slave(follower, copies));
             delayOffsets = copies::delayOffsets;
             host.every(
@@ -73,16 +58,7 @@ public final class FollowerFeature {
         }
 
         status = new HaStatusProcessor(replication.replicas(), slave.map(Slave::follower));
-        tables =
-                new MasterTables(
-                        store,
-                        core.topics().configs(),
-                        core.groups().configs(),
-                        core.offsets().table(),
-                        core.state().journal(),
-                        host.clock(),
-                        delayOffsets,
-                        delays::deliveredTimers);
+        tables = new MasterTables(core, delayOffsets, delays::deliveredTimers);
         host.serve(GET_BROKER_HA_STATUS, status, Permission.cluster(GET), ADMIN, ANY_ROLE);
         host.serve(FETCH_STATE, tables::state, Permission.SERVER, ADMIN, Roles.FOLLOWED);
         host.serve(COPY_TABLES, tables::copy, Permission.SERVER, ADMIN, Roles.FOLLOWED);
@@ -104,16 +80,6 @@ public final class FollowerFeature {
                 Permission.cluster(GET).orServer(),
                 ADMIN,
                 ANY_ROLE);
-    }
-
-    private Follower newFollower(Optional<Election> election, StoreChanges changes) {
-        return new Follower(
-                host.identity(),
-                host.store(),
-                election.map(Election::epochs),
-                election.map(Election::master).orElse(members::master),
-                changes,
-                host.machine());
     }
 
     /** Call when the ports are open: a master takes a slave whose port refuses for ended. */

@@ -1,6 +1,5 @@
 package io.apogeemq.broker.replication;
 
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
@@ -34,9 +33,7 @@ public final class HaStatusProcessor implements RequestProcessor {
     @Override
     public void process(RemotingCommand request, Reply reply) {
 
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS, null, CommandHeader.EMPTY, status().toJson()));
+        reply.succeed(CommandHeader.EMPTY, status().toJson());
     }
 
     public HaStatus status() {

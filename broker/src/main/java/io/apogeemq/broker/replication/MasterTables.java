@@ -1,12 +1,11 @@
 package io.apogeemq.broker.replication;
 
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.offset.OffsetTable;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.state.StateTable;
 import io.apogeemq.broker.topic.TopicConfigs;
-import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
@@ -49,20 +48,15 @@ public final class MasterTables {
      * @param delayOffsets how far delayed messages are delivered
      */
     public MasterTables(
-            MessageStore store,
-            TopicConfigs topics,
-            GroupConfigs groups,
-            OffsetTable offsets,
-            StateJournal journal,
-            Clock clock,
+            Core core,
             Supplier<DelayOffsetTable> delayOffsets,
             Supplier<ReplicaTables.Timers> timers) {
-        this.store = store;
-        this.topics = topics;
-        this.groups = groups;
-        this.offsets = offsets;
-        this.journal = journal;
-        this.transfer = new StateTransfer(clock);
+        this.store = core.host().store();
+        this.topics = core.topics().configs();
+        this.groups = core.groups().configs();
+        this.offsets = core.offsets().table();
+        this.journal = core.state().journal();
+        this.transfer = new StateTransfer(core.host().clock());
         this.delayOffsets = delayOffsets;
         this.timers = timers;
     }
@@ -190,8 +184,6 @@ public final class MasterTables {
     }
 
     private static void answer(Reply reply, JsonBody body) {
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS, null, CommandHeader.EMPTY, body.toJson()));
+        reply.succeed(CommandHeader.EMPTY, body.toJson());
     }
 }

@@ -227,21 +227,18 @@ public final class Replication implements AutoCloseable {
         if (ticket != AttachReplicaResponseHeader.NO_TICKET) {
             new SharedLogMarker(identity, store).set();
         }
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS,
-                        null,
-                        new AttachReplicaResponseHeader(
-                                shared < marks.size() ? shared : AttachReplicaResponseHeader.NONE,
-                                mine.firstOffset(),
-                                store.offsets().max(),
-                                mine.fileBytes(),
-                                identity.haAddress(),
-                                ticket,
-                                isSynchronous,
-                                true),
-                        epochs.map(it -> it.describe(identity, store.offsets().max()).toJson())
-                                .orElse(new byte[0])));
+        reply.succeed(
+                new AttachReplicaResponseHeader(
+                        shared < marks.size() ? shared : AttachReplicaResponseHeader.NONE,
+                        mine.firstOffset(),
+                        store.offsets().max(),
+                        mine.fileBytes(),
+                        identity.haAddress(),
+                        ticket,
+                        isSynchronous,
+                        true),
+                epochs.map(it -> it.describe(identity, store.offsets().max()).toJson())
+                        .orElse(new byte[0]));
     }
 
     private void requireMember(AttachReplicaRequestHeader header) {

@@ -61,15 +61,12 @@ final class StateTransfer {
         if (content.get(part).hasRemaining()) {
             begun.put(id, new Document(content, clock.nanoTime()));
         }
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS,
-                        null,
-                        out -> {
-                            out.put("id", id);
-                            out.put("bytes", content.limit());
-                        },
-                        part));
+        reply.succeed(
+                out -> {
+                    out.put("id", id);
+                    out.put("bytes", content.limit());
+                },
+                part);
     }
 
     private ByteBuffer begin(boolean withTables, Function<Boolean, JsonBody> source) {

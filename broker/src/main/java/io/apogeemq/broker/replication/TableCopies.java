@@ -1,5 +1,7 @@
 package io.apogeemq.broker.replication;
 
+import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.delay.DeliveryProgress;
 import io.apogeemq.broker.delay.TimerProgress;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.offset.OffsetTable;
@@ -13,7 +15,6 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
@@ -28,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,37 +87,23 @@ public final class TableCopies implements AutoCloseable {
     private long dueNanos;
     private boolean isFailing;
 
-    public TableCopies(
-            MessageStore store,
-            Follower follower,
-            TopicConfigs topics,
-            GroupConfigs groups,
-            OffsetTable offsets,
-            StateJournal journal,
-            JsonTable<DelayOffsetTable> delayFile,
-            TimerProgress timers,
-            StoreChanges changes,
-            Machine machine) {
-        this.store = store;
+    public TableCopies(Core core, Follower follower, TimerProgress timers, StoreChanges changes) {
+        this.store = core.host().store();
         this.follower = follower;
 
-        this.topics = topics;
-        this.groups = groups;
-        this.offsets = offsets;
-        this.journal = journal;
-        this.delayFile = delayFile;
-        this.delayOffsets =
-                delayFile
-                        .loadIfReadable()
-                        .orElseGet(
-                                () -> new DelayOffsetTable(DataVersion.NONE, new TreeMap<>(), 0));
+        this.topics = core.topics().configs();
+        this.groups = core.groups().configs();
+        this.offsets = core.offsets().table();
+        this.journal = core.state().journal();
+        this.delayFile = DeliveryProgress.file(store.smallFiles(), core.host().configDir());
+        this.delayOffsets = DeliveryProgress.load(delayFile);
         this.timers = timers;
         this.changes = changes;
-        this.clock = machine.clock();
+        this.clock = core.host().machine().clock();
         this.dueNanos = clock.nanoTime();
         this.thread =
                 store.failingTasks()
-                        .watching(machine)
+                        .watching(core.host().machine())
                         .loop(
                                 TASK,
                                 this::turn,

@@ -2,7 +2,6 @@ package io.apogeemq.broker.topic;
 
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.lag.GetLagRequestHeader;
 import io.apogeemq.remoting.protocol.topic.TopicSummaries;
@@ -33,8 +32,7 @@ final class TopicSummaryRequests {
 
     /** Handles the request. */
     void list(RemotingCommand request, Reply reply) {
-        byte[] body = page(GetLagRequestHeader.read(request.fields()).afterTopic()).toJson();
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, body));
+        reply.succeedWith(page(GetLagRequestHeader.read(request.fields()).afterTopic()));
     }
 
     private TopicSummaries page(String afterTopic) {

@@ -56,7 +56,7 @@ final class UnusedQueues {
                         .filter(topic -> topics.find(topic).isEmpty())
                         .toList();
         if (unused.isEmpty()) {
-            reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+            reply.succeed();
             return;
         }
         confirmations.requireReplicas();

@@ -90,7 +90,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
     void end(EndTransactionRequestHeader header, Reply reply, boolean isStaged) {
         int decision = header.commitOrRollback();
         if (decision == EndTransactionRequestHeader.UNKNOWN) {
-            reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null)); // asked again later
+            reply.succeed(); // asked again later
             return;
         }
         Optional<MappedSlice> found = store.message(header.commitLogOffset());

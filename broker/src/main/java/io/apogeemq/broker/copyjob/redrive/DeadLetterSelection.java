@@ -11,7 +11,6 @@ import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.commitlog.RecordScanner;
-import io.apogeemq.store.file.MappedSlice;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -92,9 +91,7 @@ public final class DeadLetterSelection implements Selection {
     }
 
     private <T> Optional<T> read(long physicalOffset, Function<SourceRecord, T> field) {
-        try (MappedSlice slice = store.record(physicalOffset).orElse(null)) {
-            return Optional.ofNullable(slice).map(SourceRecord::of).map(field);
-        }
+        return SourceRecord.read(store, physicalOffset, field);
     }
 
     private boolean isSelected(SourceRecord letter) {

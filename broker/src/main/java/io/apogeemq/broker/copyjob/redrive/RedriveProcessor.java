@@ -120,9 +120,7 @@ public final class RedriveProcessor {
     }
 
     private static void answer(Reply reply, List<RedriveStatus> statuses) {
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS, null, null, new RedriveList(statuses).toJson()));
+        reply.succeedWith(new RedriveList(statuses));
     }
 
     /** A start takes its group from the body. Dead letters may name any topic as their origin. */
