@@ -9,9 +9,14 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.FrameDecoder;
+import io.apogeemq.remoting.command.FrameEncoder;
+import io.apogeemq.remoting.command.HeaderLayouts;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.replica.AttachReplicaResponseHeader;
 import io.apogeemq.store.replica.RecordMark;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +45,7 @@ class PeerMasterTest {
         @Override
         public CompletableFuture<RemotingCommand> call(
                 String address, RemotingCommand request, Duration timeout) {
-            return CompletableFuture.completedFuture(
+            RemotingCommand response =
                     switch (request.code()) {
                         case RequestCode.GET_BROKER_CONFIG ->
                                 success(
@@ -48,7 +53,11 @@ class PeerMasterTest {
                         case RequestCode.GET_BROKER_RUNTIME_INFO ->
                                 success("{\"table\":{\"commitLogMaxOffset\":\"100\"}}");
                         default -> RemotingCommand.response(codeOfLookup, "no");
-                    });
+                    };
+            ByteBuf frame = Unpooled.buffer();
+            new FrameEncoder().encode(response, frame);
+            var decoder = new FrameDecoder(FrameDecoder.MAX_FRAME_BYTES, new HeaderLayouts());
+            return CompletableFuture.completedFuture(decoder.decode(frame));
         }
 
         private static RemotingCommand success(String body) {
