@@ -4,7 +4,6 @@ import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.growth.Brokers;
@@ -57,33 +56,24 @@ public final class TopicDivert {
     }
 
     public static Command command() {
-        return new Command(
-                Subject.SCALING,
-                "topicDivert",
-                "copy a group's backlog to a new topic with more queues, for a second group",
-                PlanOptions.modes(
-                                "stop copying, release the log, and show the ranges that are left")
-                        .addOption(
-                                OptionTexts.required(
-                                        "g", "groupName", "consumer group that is behind"))
-                        .addOption(OptionTexts.required("t", "topic", "topic with its backlog"))
-                        .addOption(
-                                OptionTexts.required(null, "toTopic", "new topic for the copies"))
-                        .addOption(OptionTexts.value("toGroup", "group that will consume them"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "q", "queues", "queues of the new topic on each broker"))
-                        .addOption(PlanOptions.rateOption())
-                        .addOption(
-                                OptionTexts.flag(
-                                        null,
-                                        "force",
-                                        "also if the group consumes in order, or disk space is short")),
-                List.of(
+        return Command.named("topicDivert", Subject.SCALING)
+                .purpose(
+                        "copy a group's backlog to a new topic with more queues, for a second group")
+                .with(
+                        PlanOptions.modes(
+                                "stop copying, release the log, and show the ranges that are left"))
+                .required("g", "groupName", "consumer group that is behind")
+                .required("t", "topic", "topic with its backlog")
+                .required(null, "toTopic", "new topic for the copies")
+                .value("toGroup", "group that will consume them")
+                .value("q", "queues", "queues of the new topic on each broker")
+                .with(PlanOptions.rateOption())
+                .flag(null, "force", "also if the group consumes in order, or disk space is short")
+                .examples(
                         "-g billing -t orders --toTopic orders-backlog --toGroup billing-backlog -q 32 --dryRun",
                         "-g billing -t orders --toTopic orders-backlog --toGroup billing-backlog -q 32 --rate 50000",
-                        "-g billing -t orders --toTopic orders-backlog --status"),
-                call -> new TopicDivert(call).run());
+                        "-g billing -t orders --toTopic orders-backlog --status")
+                .runs(call -> new TopicDivert(call).run());
     }
 
     private void run() {

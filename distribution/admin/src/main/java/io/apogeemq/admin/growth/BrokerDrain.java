@@ -3,7 +3,6 @@ package io.apogeemq.admin.growth;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Cluster;
@@ -12,7 +11,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.commons.cli.Options;
 
 /** The command line of a {@link Drain}, and the checks before it begins. */
 public final class BrokerDrain {
@@ -21,32 +19,24 @@ public final class BrokerDrain {
     private BrokerDrain() {}
 
     public static Command command() {
-        return new Command(
-                Subject.SCALING,
-                NAME,
-                "let consumers empty a broker, so that it can be stopped for good",
-                new Options()
-                        .addOption(OptionTexts.required("b", "brokerName", "name of the broker"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "to",
-                                        "name of the broker that gets its dead letters, and the topics that are nowhere else (default: the one with the fewest topics)"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "ignoreGroup",
-                                        "don't wait for these groups, separated by commas"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "ignoreTopic",
-                                        "don't wait until these topics are consumed, separated by commas"))
-                        .addOption(PlanOptions.rateOption())
-                        .addOption(PlanOptions.routeWaitOption())
-                        .addOptions(PlanOptions.modes("let the broker take messages again")),
-                List.of(
+        return Command.named(NAME, Subject.SCALING)
+                .purpose("let consumers empty a broker, so that it can be stopped for good")
+                .required("b", "brokerName", "name of the broker")
+                .value(
+                        "to",
+                        "name of the broker that gets its dead letters, and the topics that are nowhere else (default: the one with the fewest topics)")
+                .value("ignoreGroup", "don't wait for these groups, separated by commas")
+                .value(
+                        "ignoreTopic",
+                        "don't wait until these topics are consumed, separated by commas")
+                .with(PlanOptions.rateOption())
+                .with(PlanOptions.routeWaitOption())
+                .with(PlanOptions.modes("let the broker take messages again"))
+                .examples(
                         "-b broker-a --dryRun",
                         "-b broker-a --to broker-c --ignoreGroup retired",
-                        "-b broker-a --status"),
-                BrokerDrain::run);
+                        "-b broker-a --status")
+                .runs(BrokerDrain::run);
     }
 
     private static void run(Invocation call) {

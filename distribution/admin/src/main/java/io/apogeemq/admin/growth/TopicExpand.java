@@ -7,13 +7,10 @@ import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.client.admin.BrokerNode;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.StringJoiner;
-import org.apache.commons.cli.OptionGroup;
-import org.apache.commons.cli.Options;
 
 /** The command line of an {@link Expansion}. */
 public final class TopicExpand {
@@ -24,41 +21,32 @@ public final class TopicExpand {
     private TopicExpand() {}
 
     public static Command command() {
-        OptionGroup where = new OptionGroup();
-        where.addOption(
-                OptionTexts.value(
-                        "b",
-                        "brokerName",
-                        "on these brokers, separated by commas (default: those that have the topic)"));
-        where.addOption(OptionTexts.value("c", "clusterName", "on every broker of this cluster"));
-        return new Command(
-                Subject.SCALING,
-                NAME,
-                "give a topic more queues or more brokers, so that no consumer skips a message",
-                new Options()
-                        .addOption(OptionTexts.required("t", "topic", "name of the topic"))
-                        .addOption(
+        return Command.named(NAME, Subject.SCALING)
+                .purpose(
+                        "give a topic more queues or more brokers, so that no consumer skips a message")
+                .required("t", "topic", "name of the topic")
+                .value("q", "queues", "number of queues on each of the brokers (default: as now)")
+                .with(
+                        OptionTexts.atMostOneOf(
                                 OptionTexts.value(
-                                        "q",
-                                        "queues",
-                                        "number of queues on each of the brokers (default: as now)"))
-                        .addOptionGroup(where)
-                        .addOption(
-                                OptionTexts.flag(
-                                        null, "keepOrder", "keep the order of each key's messages"))
-                        .addOption(
+                                        "b",
+                                        "brokerName",
+                                        "on these brokers, separated by commas (default: those that have the topic)"),
                                 OptionTexts.value(
-                                        "ignoreGroup",
-                                        "with --keepOrder: don't wait for these groups, separated by commas"))
-                        .addOption(PlanOptions.routeWaitOption())
-                        .addOptions(PlanOptions.modes("end the plan where it is"))
-                        .addOption(PlanCommand.forceOption()),
-                List.of(
+                                        "c", "clusterName", "on every broker of this cluster")))
+                .flag(null, "keepOrder", "keep the order of each key's messages")
+                .value(
+                        "ignoreGroup",
+                        "with --keepOrder: don't wait for these groups, separated by commas")
+                .with(PlanOptions.routeWaitOption())
+                .with(PlanOptions.modes("end the plan where it is"))
+                .with(PlanCommand.forceOption())
+                .examples(
                         "-t orders -q 32",
                         "-t orders -b broker-b,broker-c --dryRun",
                         "-t orders -q 16 --keepOrder",
-                        "-t orders --status"),
-                TopicExpand::run);
+                        "-t orders --status")
+                .runs(TopicExpand::run);
     }
 
     private static void run(Invocation call) {

@@ -4,7 +4,6 @@ import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.common.topic.TopicConfig;
@@ -13,7 +12,6 @@ import io.apogeemq.remoting.protocol.growth.TopicWork;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.StringJoiner;
-import org.apache.commons.cli.Options;
 
 /** The command line of a {@link Move}, and the checks before it begins. */
 public final class TopicMove {
@@ -22,33 +20,27 @@ public final class TopicMove {
     private TopicMove() {}
 
     public static Command command() {
-        return new Command(
-                Subject.SCALING,
-                NAME,
-                "move a topic to another broker, with its messages and the offsets of its groups",
-                new Options()
-                        .addOption(OptionTexts.required("t", "topic", "name of the topic"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "from",
-                                        "name of the broker that it leaves, if it is on several"))
-                        .addOption(OptionTexts.value("to", "name of a broker without the topic"))
-                        .addOption(
-                                OptionTexts.flag(
-                                        null,
-                                        "finish",
-                                        "in the end delete the topic at the source, once nothing waits there"))
-                        .addOption(PlanOptions.rateOption())
-                        .addOption(PlanOptions.routeWaitOption())
-                        .addOptions(
-                                PlanOptions.modes(
-                                        "open the source again and delete the copies, unless the target is open"))
-                        .addOption(PlanCommand.forceOption()),
-                List.of(
+        return Command.named(NAME, Subject.SCALING)
+                .purpose(
+                        "move a topic to another broker, with its messages and the offsets of its groups")
+                .required("t", "topic", "name of the topic")
+                .value("from", "name of the broker that it leaves, if it is on several")
+                .value("to", "name of a broker without the topic")
+                .flag(
+                        null,
+                        "finish",
+                        "in the end delete the topic at the source, once nothing waits there")
+                .with(PlanOptions.rateOption())
+                .with(PlanOptions.routeWaitOption())
+                .with(
+                        PlanOptions.modes(
+                                "open the source again and delete the copies, unless the target is open"))
+                .with(PlanCommand.forceOption())
+                .examples(
                         "-t orders --to broker-b --dryRun",
                         "-t orders --from broker-a --to broker-c --rate 50000",
-                        "-t orders --finish"),
-                TopicMove::run);
+                        "-t orders --finish")
+                .runs(TopicMove::run);
     }
 
     private static void run(Invocation call) {

@@ -2,14 +2,12 @@ package io.apogeemq.admin.metadata;
 
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.client.admin.BrokerNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.apache.commons.cli.Options;
 
 /**
  * Writes the size of a cluster and the main settings of its masters to a file, with the keys of
@@ -39,15 +37,12 @@ public final class ExportConfigs {
     private ExportConfigs() {}
 
     public static Command command() {
-        return new Command(
-                Subject.METADATA,
-                "exportConfigs",
-                "write the main settings of a cluster's masters to configs.json",
-                new Options()
-                        .addOption(OptionTexts.required("c", "clusterName", "name of the cluster"))
-                        .addOption(ExportFile.option()),
-                List.of("-c DefaultCluster -f export"),
-                ExportConfigs::run);
+        return Command.named("exportConfigs", Subject.METADATA)
+                .purpose("write the main settings of a cluster's masters to configs.json")
+                .required("c", "clusterName", "name of the cluster")
+                .with(ExportFile.option())
+                .examples("-c DefaultCluster -f export")
+                .runs(ExportConfigs::run);
     }
 
     private static void run(Invocation call) {

@@ -13,13 +13,10 @@ import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import org.apache.commons.cli.OptionGroup;
-import org.apache.commons.cli.Options;
 
 /**
  * Writes the topics and groups of a broker or cluster to a file. As in RocketMQ's tool, the file has
@@ -31,28 +28,20 @@ public final class ExportMetadata {
     private ExportMetadata() {}
 
     public static Command command() {
-        return new Command(
-                Subject.METADATA,
-                "exportMetadata",
-                "write the topics and groups to metadata.json",
-                new Options()
-                        .addOptionGroup(OptionTexts.brokerOrCluster())
-                        .addOption(ExportFile.option())
-                        .addOptionGroup(
-                                new OptionGroup()
-                                        .addOption(
-                                                OptionTexts.flag(
-                                                        "t", "topic", "only topics, to topic.json"))
-                                        .addOption(
-                                                OptionTexts.flag(
-                                                        "g",
-                                                        "subscriptionGroup",
-                                                        "only groups, to subscriptionGroup.json")))
-                        .addOption(
+        return Command.named("exportMetadata", Subject.METADATA)
+                .purpose("write the topics and groups to metadata.json")
+                .with(OptionTexts.brokerOrCluster())
+                .with(ExportFile.option())
+                .with(
+                        OptionTexts.atMostOneOf(
+                                OptionTexts.flag("t", "topic", "only topics, to topic.json"),
                                 OptionTexts.flag(
-                                        "s", "specialTopic", "also retry and dead-letter topics")),
-                List.of("-c DefaultCluster -f export"),
-                ExportMetadata::run);
+                                        "g",
+                                        "subscriptionGroup",
+                                        "only groups, to subscriptionGroup.json")))
+                .flag("s", "specialTopic", "also retry and dead-letter topics")
+                .examples("-c DefaultCluster -f export")
+                .runs(ExportMetadata::run);
     }
 
     private static void run(Invocation call) {

@@ -15,8 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.apache.commons.cli.Option;
-import org.apache.commons.cli.Options;
 
 /**
  * Applies a file of exportMetadata to a cluster or broker, as {@link ImportPlan} decides. Nothing is
@@ -28,26 +26,15 @@ public final class ImportMetadata {
     private ImportMetadata() {}
 
     public static Command command() {
-        return new Command(
-                Subject.METADATA,
-                "importMetadata",
-                "create or update the topics and groups of an export",
-                new Options()
-                        .addOptionGroup(OptionTexts.brokerOrCluster())
-                        .addOption(
-                                OptionTexts.required(
-                                        "f",
-                                        "filename",
-                                        "a file that exportMetadata wrote, ours or RocketMQ's"))
-                        .addOption(
-                                Option.builder()
-                                        .longOpt("dryRun")
-                                        .desc("only show what would change")
-                                        .get()),
-                List.of(
+        return Command.named("importMetadata", Subject.METADATA)
+                .purpose("create or update the topics and groups of an export")
+                .with(OptionTexts.brokerOrCluster())
+                .required("f", "filename", "a file that exportMetadata wrote, ours or RocketMQ's")
+                .flag(null, "dryRun", "only show what would change")
+                .examples(
                         "-c DefaultCluster -f export/metadata.json --dryRun",
-                        "-c DefaultCluster -f export/metadata.json"),
-                ImportMetadata::run);
+                        "-c DefaultCluster -f export/metadata.json")
+                .runs(ImportMetadata::run);
     }
 
     private static void run(Invocation call) {

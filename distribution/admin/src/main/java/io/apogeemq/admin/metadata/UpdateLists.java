@@ -5,9 +5,7 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
-import java.util.List;
 import java.util.function.Function;
-import org.apache.commons.cli.Options;
 
 /**
  * Creates or changes many topics or groups from a list. Each broker gets the settings as they are
@@ -42,17 +40,12 @@ public final class UpdateLists {
             String sample,
             String apacheNoun,
             Function<MetadataFile, Metadata> reader) {
-        return new Command(
-                Subject.METADATA,
-                name,
-                "create or change the " + noun + "s that a file lists",
-                new Options()
-                        .addOptionGroup(OptionTexts.brokerOrCluster())
-                        .addOption(
-                                OptionTexts.required(
-                                        "f", "filename", "a JSON file like " + sample)),
-                List.of("-c DefaultCluster -f " + noun + "s.json"),
-                call -> run(call, apacheNoun, reader));
+        return Command.named(name, Subject.METADATA)
+                .purpose("create or change the " + noun + "s that a file lists")
+                .with(OptionTexts.brokerOrCluster())
+                .required("f", "filename", "a JSON file like " + sample)
+                .examples("-c DefaultCluster -f " + noun + "s.json")
+                .runs(call -> run(call, apacheNoun, reader));
     }
 
     private static void run(Invocation call, String noun, Function<MetadataFile, Metadata> reader) {

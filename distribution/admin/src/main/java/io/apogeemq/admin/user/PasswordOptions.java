@@ -15,14 +15,15 @@ final class PasswordOptions {
     private PasswordOptions() {}
 
     static OptionGroup group(boolean isRequired) {
-        OptionGroup group = new OptionGroup();
-        group.addOption(
-                OptionTexts.value(
-                        "p", "password", "the password; other users of this machine can see it"));
-        group.addOption(
-                OptionTexts.value(
-                        "passwordFile",
-                        "a file whose only line is the password; -: standard input"));
+        OptionGroup group =
+                OptionTexts.atMostOneOf(
+                        OptionTexts.value(
+                                "p",
+                                "password",
+                                "the password; other users of this machine can see it"),
+                        OptionTexts.value(
+                                "passwordFile",
+                                "a file whose only line is the password; -: standard input"));
         group.setRequired(isRequired);
         return group;
     }
