@@ -23,13 +23,9 @@ public final class CommandLines {
     /**
      * Parses a command line that must only have options.
      *
+     * @param whyMissing tells why there is no such option, if that is known
      * @throws UsageProblem naming the invalid argument
      */
-    public static Arguments read(Options options, List<String> words) {
-        return read(options, words, word -> Optional.empty());
-    }
-
-    /** @param whyMissing tells why there is no such option, if that is known */
     static Arguments read(
             Options options, List<String> words, Function<String, Optional<String>> whyMissing) {
         CommandLine line = parse(options, words, whyMissing);
