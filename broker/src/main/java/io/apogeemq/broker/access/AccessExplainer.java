@@ -11,7 +11,6 @@ import io.apogeemq.common.access.Verdict;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.access.Rights;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.user.AccessExplanation;
 import io.apogeemq.remoting.protocol.user.ExplainAccessRequestHeader;
@@ -52,8 +51,7 @@ final class AccessExplainer {
         var header = ExplainAccessRequestHeader.read(request.fields());
         Resource resource = Resource.parse(header.resource());
         if (resource.isPrefix()) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER, "name one topic, group or cluster, without *");
+            throw RequestRefused.invalid("name one topic, group or cluster, without *");
         }
         IpAddress from =
                 header.sourceIp().isEmpty()
@@ -66,7 +64,7 @@ final class AccessExplainer {
                         resource.type().orElseThrow(),
                         resource.name(),
                         from);
-        Answers.body(reply, explain(directory.view(), asked));
+        reply.succeedWith(explain(directory.view(), asked));
     }
 
     private AccessExplanation explain(UserDirectory.View view, Question asked) {

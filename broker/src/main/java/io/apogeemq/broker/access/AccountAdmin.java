@@ -161,8 +161,7 @@ final class AccountAdmin {
                         .flatMap(it -> it.accounts().stream())
                         .map(AccountAdmin::withoutSecret)
                         .toList();
-        Answers.body(
-                reply,
+        reply.succeedWith(
                 out ->
                         out.beginObject()
                                 .strings("globalWhiteAddrs", white)
@@ -194,7 +193,7 @@ final class AccountAdmin {
         } finally {
             directory.filesChanged();
         }
-        Answers.done(reply);
+        reply.succeed();
     }
 
     /** Otherwise the file would change, and the user's rights would not. */

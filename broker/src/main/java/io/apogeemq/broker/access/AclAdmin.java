@@ -1,17 +1,17 @@
 package io.apogeemq.broker.access;
 
+import static io.apogeemq.remoting.server.RequestRefused.invalid;
+
 import io.apogeemq.broker.access.UserChanges.Change;
 import io.apogeemq.common.access.PolicyType;
 import io.apogeemq.common.access.Resource;
 import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.access.User;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.user.AclInfo;
 import io.apogeemq.remoting.protocol.user.AclRequestHeader;
 import io.apogeemq.remoting.protocol.user.ListAclsRequestHeader;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.remoting.server.RequestRefused;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -156,9 +156,5 @@ final class AclAdmin {
                         AclInfo.usernameOf(AclRequestHeader.read(request.fields()).subject()));
         reply.rights().note("username", name);
         return name;
-    }
-
-    private static RequestRefused invalid(String problem) {
-        return new RequestRefused(ResponseCode.INVALID_PARAMETER, problem);
     }
 }

@@ -9,26 +9,17 @@ import java.util.Optional;
 final class Answers {
     private Answers() {}
 
-    static void body(Reply reply, JsonBody body) {
-        reply.succeedWith(body);
-    }
-
     /** What is not found is a success without a body. */
     static void found(Reply reply, Optional<? extends JsonBody> body) {
-        body.ifPresentOrElse(it -> body(reply, it), () -> done(reply));
+        body.ifPresentOrElse(reply::succeedWith, reply::succeed);
     }
 
     static void list(Reply reply, List<? extends JsonBody> elements) {
-        body(
-                reply,
+        reply.succeedWith(
                 out -> {
                     out.beginArray();
                     elements.forEach(out::value);
                     out.endArray();
                 });
-    }
-
-    static void done(Reply reply) {
-        reply.succeed();
     }
 }

@@ -1,5 +1,7 @@
 package io.apogeemq.broker.access;
 
+import static io.apogeemq.remoting.server.RequestRefused.invalid;
+
 import io.apogeemq.broker.access.UserChanges.Change;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.User;
@@ -181,7 +183,7 @@ final class UserAdmin {
     void export(RemotingCommand request, Reply reply) {
         UserDirectory.View view = directory.view();
         User user = UserChanges.known(view, nameIn(request, reply));
-        Answers.body(reply, changes.stored(view, user).withRules(List.of()));
+        reply.succeedWith(changes.stored(view, user).withRules(List.of()));
     }
 
     void importUser(RemotingCommand request, Reply reply) {
@@ -257,9 +259,5 @@ final class UserAdmin {
                         + "': give it the same "
                         + UserSources.KEY_SETTINGS
                         + " as the broker that set it, or set a new password");
-    }
-
-    private static RequestRefused invalid(String problem) {
-        return new RequestRefused(ResponseCode.INVALID_PARAMETER, problem);
     }
 }

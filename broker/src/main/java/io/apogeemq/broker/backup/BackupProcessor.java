@@ -164,8 +164,7 @@ public final class BackupProcessor {
 
     private static void requireWithin(BackupRangeRequestHeader range, long end) {
         if (range.from() < 0 || range.to() <= range.from() || range.to() > end) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "the range from '"
                             + range.from()
                             + "' to '"

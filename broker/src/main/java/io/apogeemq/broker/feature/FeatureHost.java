@@ -5,6 +5,7 @@ import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.access.Guard;
@@ -31,6 +32,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the features of a broker in one role: lends them the store and threads, and takes their
@@ -40,6 +43,8 @@ import java.util.function.Supplier;
  * admin-n} and {@code cold-read-n}.
  */
 public final class FeatureHost implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(FeatureHost.class);
+
     private static final int ADMIN_THREADS = 4;
     private static final int COLD_READ_THREADS = 4;
     private static final int QUEUED_WORK = 1024;
@@ -175,6 +180,17 @@ public final class FeatureHost implements AutoCloseable {
     /** Checks who sends a request, before its handler gets it. */
     public Guard guard() {
         return guard;
+    }
+
+    /**
+     * A thread that is listed among the failing tasks if an error ends it.
+     *
+     * @param consequence what no longer happens then, for the log
+     */
+    public Loop loop(String name, Loop.Turn turn, String consequence) {
+        return store.failingTasks()
+                .watching(machine)
+                .loop(name, turn, e -> log.error("{}, restart this broker", consequence, e));
     }
 
     /** Builds a part that only a master has. */

@@ -9,7 +9,6 @@ import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicName;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentRequestBody;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentResponseBody;
@@ -56,8 +55,7 @@ public final class ServerRebalance {
                 QueueAllocation.named(asked.strategyName())
                         .orElseThrow(
                                 () ->
-                                        new RequestRefused(
-                                                ResponseCode.INVALID_PARAMETER,
+                                        RequestRefused.invalid(
                                                 "strategyName '"
                                                         + asked.strategyName()
                                                         + "' is not known here: use AVG or"

@@ -1,5 +1,7 @@
 package io.apogeemq.broker.growth;
 
+import static io.apogeemq.remoting.server.RequestRefused.invalid;
+
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.state.StateEntry;
@@ -188,9 +190,5 @@ final class StepProcessor {
         return new RequestRefused(
                 ResponseCode.ILLEGAL_OPERATION,
                 "step " + plan.step() + " of " + plan.command() + " is not recorded: " + why);
-    }
-
-    private static RequestRefused invalid(String problem) {
-        return new RequestRefused(ResponseCode.INVALID_PARAMETER, problem);
     }
 }

@@ -6,7 +6,6 @@ import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.config.LookupKeys;
 import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.common.config.ConfigValues;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.RequestRefused;
 import java.time.Duration;
@@ -136,6 +135,6 @@ public final class RoleChange {
     }
 
     private static RequestRefused refused(String why) {
-        return new RequestRefused(ResponseCode.INVALID_PARAMETER, why);
+        return RequestRefused.invalid(why);
     }
 }

@@ -86,16 +86,7 @@ public final class Follower implements AutoCloseable {
         this.machine = host.machine();
         this.clock = machine.clock();
         this.lastChange = new LastChange(clock, "became a slave");
-        this.thread =
-                store.failingTasks()
-                        .watching(machine)
-                        .loop(
-                                TASK,
-                                this::turn,
-                                e ->
-                                        log.error(
-                                                "this slave no longer follows its master, restart it",
-                                                e));
+        this.thread = host.loop(TASK, this::turn, "this slave no longer follows its master");
     }
 
     public void start() {

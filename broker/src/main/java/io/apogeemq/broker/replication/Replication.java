@@ -5,8 +5,8 @@ import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.Slaves;
+import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.common.concurrent.Loop;
-import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Link;
@@ -61,19 +61,16 @@ public final class Replication implements AutoCloseable {
 
     /** @param slaves addresses of the registered ones; may wait for the network */
     public Replication(
-            BrokerIdentity identity,
+            FeatureHost host,
             ReplicationConfig config,
             Leadership leadership,
             Optional<LogEpochs> epochs,
-            MessageStore store,
-            Supplier<List<String>> slaves,
-            Guard guard,
-            Machine machine) {
-        this.gate = new ReplicaGate(guard);
-        this.identity = identity;
-        this.store = store;
+            Supplier<List<String>> slaves) {
+        this.gate = new ReplicaGate(host.guard());
+        this.identity = host.identity();
+        this.store = host.store();
         this.slaves = slaves;
-        this.machine = machine;
+        this.machine = host.machine();
         this.epoch = leadership.epoch();
         this.epochs = epochs;
         this.isSynchronous = config.isSynchronous();
@@ -85,16 +82,7 @@ public final class Replication implements AutoCloseable {
                         store,
                         address -> machine.isRefused(address, PROBE_TIMEOUT),
                         machine.clock());
-        this.acceptor =
-                store.failingTasks()
-                        .watching(machine)
-                        .loop(
-                                TASK,
-                                this::accept,
-                                e ->
-                                        log.error(
-                                                "slaves can no longer connect, restart this broker",
-                                                e));
+        this.acceptor = host.loop(TASK, this::accept, "slaves can no longer connect");
     }
 
     /** Takes settings that have changed at run time, in the same role. */
@@ -244,8 +232,7 @@ public final class Replication implements AutoCloseable {
     private void requireMember(AttachReplicaRequestHeader header) {
         if (!header.clusterName().equals(identity.clusterName())
                 || !header.brokerName().equals(identity.brokerName())) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "this is broker '"
                             + identity.brokerName()
                             + "' of cluster '"

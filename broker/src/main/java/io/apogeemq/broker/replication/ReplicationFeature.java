@@ -12,7 +12,6 @@ import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.send.SendConfig;
 import io.apogeemq.remoting.access.Permission;
-import io.apogeemq.store.MessageStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,19 +41,15 @@ public final class ReplicationFeature {
             Optional<Election> election) {
         this.host = host;
         Config config = current.get();
-        MessageStore store = host.store();
         members =
                 new GroupMembers(config.identity, config.nameServers, host.client(), host.clock());
         replicas =
                 new Replication(
-                        config.identity,
+                        host,
                         config.replication,
                         leadership,
                         election.map(Election::epochs),
-                        store,
-                        members::slaves,
-                        host.guard(),
-                        host.machine());
+                        members::slaves);
         acks = host.onMaster(() -> newAcks(config.send));
 
         host.serve(ATTACH_REPLICA, replicas::attach, Permission.SERVER, ADMIN, ANY_ROLE);
@@ -62,7 +57,7 @@ public final class ReplicationFeature {
         host.live().onChange(() -> change(current.get()));
         host.onStart(
                 () -> {
-                    store.onWritten(replicas::wake);
+                    host.store().onWritten(replicas::wake);
                     replicas.start(config.bindAddress);
                 });
         host.onStop("replication", replicas);

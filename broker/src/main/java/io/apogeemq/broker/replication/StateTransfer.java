@@ -80,8 +80,7 @@ final class StateTransfer {
     private ByteBuffer resume(long id, int from) {
         Document document = begun.remove(id);
         if (document == null || document.content.position() != from) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "snapshot '" + id + "' does not continue at '" + from + "': begin again");
         }
         return document.content;

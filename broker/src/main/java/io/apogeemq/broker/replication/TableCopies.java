@@ -101,16 +101,7 @@ public final class TableCopies implements AutoCloseable {
         this.changes = changes;
         this.clock = core.host().machine().clock();
         this.dueNanos = clock.nanoTime();
-        this.thread =
-                store.failingTasks()
-                        .watching(core.host().machine())
-                        .loop(
-                                TASK,
-                                this::turn,
-                                e ->
-                                        log.error(
-                                                "topics and offsets are no longer copied, restart",
-                                                e));
+        this.thread = core.host().loop(TASK, this::turn, "topics and offsets are no longer copied");
     }
 
     public void start() {

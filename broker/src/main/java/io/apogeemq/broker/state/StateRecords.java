@@ -1,6 +1,5 @@
 package io.apogeemq.broker.state;
 
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.server.RequestRefused;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -61,8 +60,7 @@ final class StateRecords {
                 out.write(entry.value());
             }
         } catch (IOException e) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER, "a name is longer than 65535 bytes");
+            throw RequestRefused.invalid("a name is longer than 65535 bytes");
         }
         return bytes.toByteArray();
     }

@@ -117,8 +117,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
                 }
                 answer(header, half, reply, state, HalfState.ROLLED_BACK, isStaged);
             } else {
-                throw new RequestRefused(
-                        ResponseCode.INVALID_PARAMETER,
+                throw RequestRefused.invalid(
                         "commitOrRollback is '" + decision + "': use 8 (commit) or 12 (rollback)");
             }
         } catch (RequestRefused e) {

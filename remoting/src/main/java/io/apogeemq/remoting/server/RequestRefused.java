@@ -1,5 +1,7 @@
 package io.apogeemq.remoting.server;
 
+import io.apogeemq.remoting.code.ResponseCode;
+
 /** Rejects a request with a response code and an explanation. */
 public final class RequestRefused extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -12,6 +14,11 @@ public final class RequestRefused extends RuntimeException {
     public RequestRefused(int responseCode, String remark) {
         super(remark, null, false, false);
         this.responseCode = responseCode;
+    }
+
+    /** The request has a wrong value. */
+    public static RequestRefused invalid(String problem) {
+        return new RequestRefused(ResponseCode.INVALID_PARAMETER, problem);
     }
 
     /** The response code. */

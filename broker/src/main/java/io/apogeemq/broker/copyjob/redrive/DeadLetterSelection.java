@@ -13,9 +13,7 @@ import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.commitlog.RecordScanner;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Function;
 
 /** What a redrive copies: the dead letters that its filter selects, as if they had never failed. */
 public final class DeadLetterSelection implements Selection {
@@ -73,7 +71,7 @@ public final class DeadLetterSelection implements Selection {
     @Override
     public OptionalLong sourceOfUnmarked(RecordScanner copy) {
         return isRedriven(copy)
-                ? read(copy.sourceOffset(), SourceRecord::queueOffset)
+                ? SourceRecord.read(store, copy.sourceOffset(), SourceRecord::queueOffset)
                         .map(OptionalLong::of)
                         .orElseGet(OptionalLong::empty)
                 : OptionalLong.empty();
@@ -82,16 +80,16 @@ public final class DeadLetterSelection implements Selection {
     private boolean isRedriven(RecordScanner copy) {
         if (copy.propertiesBytes()
                 > MessageProperties.MAX_BYTES / 2) { // it may have had no room to say so
-            return read(copy.sourceOffset(), SourceRecord::topic).orElse("").equals(deadLetters)
-                    && read(copy.physicalOffset(), SourceRecord::reconsumeTimes).orElse(-1) == 0;
+            return SourceRecord.read(store, copy.sourceOffset(), SourceRecord::topic)
+                            .orElse("")
+                            .equals(deadLetters)
+                    && SourceRecord.read(store, copy.physicalOffset(), SourceRecord::reconsumeTimes)
+                                    .orElse(-1)
+                            == 0;
         }
         return copy.property(FROM).equals(deadLetters)
                 && copy.property(MESSAGE_ID)
                         .endsWith(String.format("%016X", copy.sourceOffset())); // else its retry
-    }
-
-    private <T> Optional<T> read(long physicalOffset, Function<SourceRecord, T> field) {
-        return SourceRecord.read(store, physicalOffset, field);
     }
 
     private boolean isSelected(SourceRecord letter) {
@@ -113,7 +111,7 @@ public final class DeadLetterSelection implements Selection {
     private String origin(SourceRecord letter) {
         String named = DeadLetterFilter.originTopic(letter.properties());
         return named.isEmpty() && letter.isCopy()
-                ? read(letter.sourceOffset(), SourceRecord::topic).orElse("")
+                ? SourceRecord.read(store, letter.sourceOffset(), SourceRecord::topic).orElse("")
                 : targets.originalTopic(order.group(), named);
     }
 

@@ -3,6 +3,7 @@ package io.apogeemq.broker.copyjob.redrive;
 import static io.apogeemq.common.access.Action.GET;
 import static io.apogeemq.common.access.Action.SUB;
 import static io.apogeemq.common.access.Action.UPDATE;
+import static io.apogeemq.remoting.server.RequestRefused.invalid;
 
 import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.common.group.GroupName;
@@ -15,7 +16,6 @@ import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
 import io.apogeemq.remoting.protocol.redrive.RedriveRequestHeader;
 import io.apogeemq.remoting.protocol.redrive.RedriveStatus;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.LogProgress;
 import java.util.List;
 import org.slf4j.Logger;
@@ -113,10 +113,6 @@ public final class RedriveProcessor {
                         remark ->
                                 RemotingCommand.response(
                                         ResponseCode.SUCCESS, remark, null, body)));
-    }
-
-    private static RequestRefused invalid(String remark) {
-        return new RequestRefused(ResponseCode.INVALID_PARAMETER, remark);
     }
 
     private static void answer(Reply reply, List<RedriveStatus> statuses) {

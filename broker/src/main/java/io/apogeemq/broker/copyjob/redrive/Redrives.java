@@ -98,7 +98,7 @@ public final class Redrives {
         }
         String problem = order.target().isEmpty() ? "" : targets.problem(order.target());
         if (!problem.isEmpty()) {
-            throw new RequestRefused(ResponseCode.INVALID_PARAMETER, problem);
+            throw RequestRefused.invalid(problem);
         }
         for (RedriveStatus other : of(order.group())) {
             if (other.isRunning()) {

@@ -114,7 +114,7 @@ public final class CopyEngine implements AutoCloseable {
         for (CopyRange range : order.ranges()) {
             String problem = EveryMessage.problem(order, range.queueId(), parts.topics());
             if (!problem.isEmpty()) {
-                throw new RequestRefused(ResponseCode.INVALID_PARAMETER, problem);
+                throw RequestRefused.invalid(problem);
             }
         }
         return creating(order, parts.store().now(), Optional.empty());
@@ -168,8 +168,7 @@ public final class CopyEngine implements AutoCloseable {
         if (!own.sourceBroker().equals(order.sourceBroker())
                 || !own.sourceTopic().equals(order.sourceTopic())
                 || !own.targetTopic().equals(order.targetTopic())) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "copy job '"
                             + own.name()
                             + "' copies topic '"
@@ -265,8 +264,7 @@ public final class CopyEngine implements AutoCloseable {
 
     private static StateEntry forgetting(Job job, boolean keepsName) {
         if (!job.hasEnded()) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "copy job '" + job.name() + "' has not ended: stop it first");
         }
         return keepsName

@@ -141,8 +141,7 @@ final class RemoteSource implements Source {
 
     private static RequestRefused refusal(String address, Response answer) {
         return answer.isUnsupported()
-                ? new RequestRefused(
-                        ResponseCode.INVALID_PARAMETER,
+                ? RequestRefused.invalid(
                         "broker '"
                                 + address
                                 + "' can't be the source of a copy job: upgrade it to this release of ApogeeMQ")
