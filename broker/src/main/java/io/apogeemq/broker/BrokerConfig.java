@@ -197,7 +197,7 @@ public record BrokerConfig(
                 values.bool(BrokerConfigKeys.LONG_POLLING_ENABLE),
                 values.duration(BrokerConfigKeys.SHORT_POLLING_TIME_MILLS),
                 PullConfig.MAX_WAIT,
-                PullConfig.MAX_PARKED,
+                Integer.MAX_VALUE, // the memory budget limits them
                 values.bool(BrokerConfigKeys.LITE_PULL_MESSAGE_ENABLE));
     }
 

@@ -6,6 +6,7 @@ import io.apogeemq.broker.access.UserSources;
 import io.apogeemq.broker.ack.ChangeAcks;
 import io.apogeemq.broker.ack.Replicas;
 import io.apogeemq.broker.backup.BackupFeature;
+import io.apogeemq.broker.budget.BudgetFeature;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.copyjob.CopyJobFeature;
@@ -155,6 +156,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             new FailoverFeature(host, election);
             new BackupFeature(host, follower.tables());
             new StorageFeature(host);
+            new BudgetFeature(core);
             new ReconfigureFeature(host, follower, roles);
             new StatusFeature(core, delays, follower);
             var lag = new LagFeature(core, delays, pops);

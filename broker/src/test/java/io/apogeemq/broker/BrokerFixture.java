@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.pull.PullConfig;
 import io.apogeemq.broker.registration.RegistrationConfig;
+import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.RecordDecoder;
@@ -184,6 +185,10 @@ public final class BrokerFixture implements AutoCloseable {
 
     public String address() {
         return broker.address();
+    }
+
+    public MemoryBudget budget() {
+        return loops.budget();
     }
 
     /** Number of waiting pulls. */

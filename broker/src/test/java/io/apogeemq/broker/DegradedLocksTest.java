@@ -7,6 +7,7 @@ import io.apogeemq.broker.ack.Replicas;
 import io.apogeemq.broker.group.QueueLocks;
 import io.apogeemq.broker.lock.LockJournal;
 import io.apogeemq.broker.send.SendConfig;
+import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.OffsetWatermark;
 import io.apogeemq.common.topic.MessageQueue;
@@ -81,7 +82,7 @@ class DegradedLocksTest {
             QueueLocks ofSuccessor = new QueueLocks(Clock.SYSTEM);
             BrokerFixture.get(store.dispatched().reach(store.offsets().max()));
             new LockJournal(ofSuccessor, store, host, policy).start(Runnable::run);
-            assertEquals(List.of(), ofSuccessor.lock("G", "second", QUEUES));
+            assertEquals(List.of(), ofSuccessor.lock("G", "second", QUEUES, Account.UNLIMITED));
         }
     }
 

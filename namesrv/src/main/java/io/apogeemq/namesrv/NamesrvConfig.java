@@ -22,7 +22,6 @@ import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.access.AccessKeys;
 import io.apogeemq.remoting.server.ConnectionLimit;
 import io.apogeemq.remoting.server.ExporterKeys;
-import io.apogeemq.remoting.server.InFlightLimits;
 import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.tls.TlsKeys;
 import io.apogeemq.remoting.transport.ConnectionOptions;
@@ -330,7 +329,6 @@ public final class NamesrvConfig {
                 values.text(BIND_ADDRESS),
                 List.of(port),
                 ConnectionLimit.ofThisProcess(),
-                InFlightLimits.DEFAULT,
                 new ConnectionOptions(
                         values.duration(IDLE_SECONDS),
                         usual.maxCallsInFlight(),

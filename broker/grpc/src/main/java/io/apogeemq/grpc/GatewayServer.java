@@ -6,6 +6,8 @@ import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.SendMessageRequest;
 import apache.rocketmq.v2.TelemetryCommand;
 import apache.rocketmq.v2.ThreadStackTrace;
+import io.apogeemq.common.budget.Holding;
+import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Workers;
@@ -39,7 +41,6 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -85,7 +86,7 @@ final class GatewayServer {
                         new Cluster(routes, config.localAddress()),
                         this::connect,
                         workers,
-                        memoryBytes());
+                        budget());
         this.server = start(rpcs(config.maxMessageBytes()));
         this.sweeps =
                 loops.group()
@@ -178,11 +179,13 @@ final class GatewayServer {
                         (long) config.maxMessageBytes() + RequestReader.MAX_STRUCTURE_BYTES);
     }
 
-    /** A request is first in direct memory and then on the heap. One call gets a quarter at most. */
-    private long memoryBytes() {
-        long smaller =
-                Math.min(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory());
-        return Math.max(smaller / 3, 6L * maxRequestBytes());
+    /** One connection gets half, and must have room for the largest request in both of its forms. */
+    private MemoryBudget budget() {
+        MemoryBudget budget = loops.budget();
+        budget.setLimit(
+                Holding.GRPC_CALLS,
+                Math.max(budget.limit(Holding.GRPC_CALLS), 5L * maxRequestBytes()));
+        return budget;
     }
 
     private BrokerConnections connect(Client client, EventLoop ioThread) {

@@ -27,7 +27,6 @@ import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
 import io.apogeemq.remoting.server.ConnectionListener;
-import io.apogeemq.remoting.server.InFlightLimits;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.Reply;
@@ -96,13 +95,8 @@ class ForwardingTest {
                         .on(RequestCode.SEND_MESSAGE_V2, this::play)
                         .on(RequestCode.ACK_MESSAGE, this::play)
                         .build();
-        var config =
-                new ServerConfig(
-                        "127.0.0.1",
-                        List.of(0),
-                        100,
-                        InFlightLimits.DEFAULT,
-                        ConnectionOptions.DEFAULT);
+        var config = new ServerConfig("127.0.0.1", List.of(0), 100, ConnectionOptions.DEFAULT);
+
         server = new RemotingServer(config, loops, requests, ConnectionListener.NONE);
         server.start();
         master = address();

@@ -44,10 +44,11 @@ public final class PopKeys {
 
     public static final ConfigKey MAX_POP_LEASES =
             ConfigKey.integer("maxPopLeases")
-                    .defaultsTo(500_000)
+                    .defaultsTo(10_000_000)
                     .range(1, 10_000_000)
                     .reloadable()
-                    .means("the same for all groups together")
+                    .means(
+                            "the same for all groups together; the memory limits usually apply first")
                     .build();
 
     private PopKeys() {}

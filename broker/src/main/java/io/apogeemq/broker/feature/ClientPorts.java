@@ -2,7 +2,6 @@ package io.apogeemq.broker.feature;
 
 import io.apogeemq.remoting.server.ConnectionLimit;
 import io.apogeemq.remoting.server.ConnectionListener;
-import io.apogeemq.remoting.server.InFlightLimits;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.Server;
 import io.apogeemq.remoting.server.ServerConfig;
@@ -41,7 +40,6 @@ public final class ClientPorts implements AutoCloseable {
                 bindAddress,
                 List.of(port, port - 2),
                 ConnectionLimit.ofThisProcess(),
-                InFlightLimits.DEFAULT,
                 ConnectionOptions.DEFAULT);
     }
 

@@ -11,6 +11,7 @@ import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Machine;
@@ -47,7 +48,9 @@ public final class FeatureHost implements AutoCloseable {
 
     private static final int ADMIN_THREADS = 4;
     private static final int COLD_READ_THREADS = 4;
-    private static final int QUEUED_WORK = 1024;
+
+    /** As many as the memory budget lets in. */
+    private static final int QUEUED_WORK = 4096;
 
     private final BrokerIdentity identity;
     private final boolean isMaster;
@@ -103,7 +106,8 @@ public final class FeatureHost implements AutoCloseable {
                         identity.brokerName() + "@" + identity.address(),
                         identity.clusterName(),
                         machine);
-        this.requests = ProcessorTable.guardedBy(guard);
+        this.requests =
+                ProcessorTable.guardedBy(guard).limitingParsing(RequestCode::carriesMessages);
         onStop("audit log", guard);
         onStop("scheduler", scheduler::shutdownNow);
         onStop("admin", admin);

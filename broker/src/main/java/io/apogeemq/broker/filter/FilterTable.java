@@ -63,10 +63,22 @@ public final class FilterTable {
         return made;
     }
 
+    private record Tags(TagExpression tags, int length) implements EntryFilter {
+        @Override
+        public boolean accepts(long tagsCode) {
+            return tags.matchesCode(tagsCode);
+        }
+
+        @Override
+        public long ownBytes() {
+            return length < 256 ? 0 : 16L * length;
+        }
+    }
+
     private static EntryFilter tags(String expression) {
         try {
             TagExpression tags = TagExpression.parse(expression);
-            return tags.matchesAll() ? EntryFilter.ALL : tags::matchesCode;
+            return tags.matchesAll() ? EntryFilter.ALL : new Tags(tags, expression.length());
         } catch (MqException e) {
             throw refused(e.getMessage());
         }

@@ -45,6 +45,7 @@ public final class FlowFeature {
         }
         core.groups().configs().follow(reads::changed);
         host.every(EXPIRY_INTERVAL, "read-quotas", reads::expire);
+        host.onStop("read quotas", reads::close);
 
         var pauses =
                 new PauseProcessor(

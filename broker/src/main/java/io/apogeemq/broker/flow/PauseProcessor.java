@@ -73,6 +73,9 @@ final class PauseProcessor implements RequestProcessor {
             throw new RequestRefused(ResponseCode.INVALID_PARAMETER, problem.get());
         }
         confirmations.requireReplicas();
+        if (!isReadable && !groups.isReadForbidden(group, topic)) {
+            groups.charges().pausing(group, reply);
+        }
         groups.forbidReading(group, topic, !isReadable);
         log.info("group {} group={} topic={}", isReadable ? "resumed" : "paused", group, topic);
         Confirmations.answer(confirmations.confirm(), reply, state(group, topic));

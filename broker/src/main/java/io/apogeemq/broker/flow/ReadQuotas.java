@@ -43,7 +43,14 @@ public final class ReadQuotas {
         } else if (before == null || !before.quota().equals(quota)) {
             paces.put(group, new GroupPace(quota, clock));
         }
+        if (before != null && paces.get(group) != before) {
+            before.close();
+        }
         listener.accept(group);
+    }
+
+    void close() {
+        paces.values().forEach(GroupPace::close);
     }
 
     void expire() {

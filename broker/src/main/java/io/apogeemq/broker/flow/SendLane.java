@@ -1,5 +1,6 @@
 package io.apogeemq.broker.flow;
 
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -118,7 +119,9 @@ final class SendLane {
     void add(RemotingCommand request, Reply reply, long nowNanos) {
         int size = KeptRequest.memoryBytes(request);
         WaitingSends waiting = shared.waiting();
-        boolean hasRoom = waiting.hasRoom(size, gate.waitingBytes(), memoryBytes);
+        boolean hasRoom =
+                waiting.hasRoom(size, gate.waitingBytes(), memoryBytes)
+                        && reply.account().hasRoom(Holding.WAITING_SENDS, size);
         // More leave than arrive. Otherwise a busy producer's lane would outlast the shortage.
         long leavingBytes = 2L * size;
         if (hasRoom) {

@@ -2,6 +2,7 @@ package io.apogeemq.broker.group;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.common.budget.Account;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.command.LanguageCode;
 import io.apogeemq.remoting.transport.Connection;
@@ -14,5 +15,9 @@ record ClientIdentity(
         requireNonNull(clientId, "clientId");
         requireNonNull(language, "language");
         requireNonNull(rights, "rights");
+    }
+
+    Account account() {
+        return connection.account(rights.user());
     }
 }

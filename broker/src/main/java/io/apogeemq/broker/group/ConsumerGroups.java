@@ -2,6 +2,7 @@ package io.apogeemq.broker.group;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
@@ -9,7 +10,6 @@ import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,8 +43,7 @@ public final class ConsumerGroups {
     private final ChangeListener listener;
     private final LogThrottle disagreements;
     private final ConcurrentMap<String, ConsumerGroup> groups = new ConcurrentHashMap<>();
-    private final ConcurrentMap<Connection, Set<String>> groupsByConnection =
-            new ConcurrentHashMap<>();
+    private final Memberships memberships = new Memberships();
 
     /**
      * Without groups.
@@ -80,14 +79,14 @@ public final class ConsumerGroups {
         return names;
     }
 
-    /** Handles a full heartbeat of one member. */
+    /** Handles a full heartbeat of one member; throws {@code MqException} (busy) if its user has no room. */
     void join(ClientIdentity client, ConsumerData data, int fingerprint) {
         ConsumerMember known = find(data.groupName()).memberOrNull(client.connection());
         if (known != null && known.isSame(client, data, fingerprint)) {
             known.touch(client, clock.nanoTime());
             return;
         }
-        replace(client, new ConsumerMember(client, data, fingerprint, clock.nanoTime()));
+        replace(client, data, fingerprint);
     }
 
     /**
@@ -104,22 +103,30 @@ public final class ConsumerGroups {
         }
         for (ConsumerMember member : group.members()) {
             if (member.clientId().equals(client.clientId())) {
-                replace(
-                        client,
-                        new ConsumerMember(
-                                client, member.data(), member.fingerprint(), clock.nanoTime()));
+                replace(client, member.data(), member.fingerprint());
                 return member.fingerprint() == fingerprint;
             }
         }
-        replace(client, new ConsumerMember(client, data, 0, clock.nanoTime()));
+        replace(client, data, 0);
         return false;
     }
 
-    private void replace(ClientIdentity client, ConsumerMember member) {
-        String name = member.data().groupName();
-        groupsByConnection
-                .computeIfAbsent(client.connection(), any -> ConcurrentHashMap.newKeySet())
-                .add(name);
+    private void replace(ClientIdentity client, ConsumerData data, int fingerprint) {
+        String name = data.groupName();
+        ConsumerMember known = find(name).memberOrNull(client.connection());
+        long bytes = ConsumerMember.bytes(client, data);
+        long more = bytes - (known == null ? 0 : known.charge().bytes());
+        if (more > 0) {
+            client.account().requireRoom(Holding.CLIENTS, more);
+        }
+        var member =
+                new ConsumerMember(
+                        client,
+                        data,
+                        fingerprint,
+                        clock.nanoTime(),
+                        client.account().chargeAnyway(Holding.CLIENTS, bytes));
+        memberships.add(client.connection(), name);
         boolean[] isChanged = new boolean[1];
         ConsumerGroup now =
                 groups.compute(
@@ -127,9 +134,11 @@ public final class ConsumerGroups {
                         (any, old) -> {
                             ConsumerGroup before = old == null ? ConsumerGroup.EMPTY : old;
                             ConsumerGroup after = before.with(name, member);
-                            isChanged[0] =
-                                    before.memberOrNull(client.connection()) == null
-                                            || !after.hasSameSubscriptions(before);
+                            ConsumerMember replaced = before.memberOrNull(client.connection());
+                            if (replaced != null) {
+                                replaced.charge().release();
+                            }
+                            isChanged[0] = replaced == null || !after.hasSameSubscriptions(before);
                             if (before.hasMembers()) {
                                 logChangeOfKind(before, after);
                             }
@@ -187,23 +196,12 @@ public final class ConsumerGroups {
         ConsumerMember member = find(group).memberOrNull(connection);
         if (member != null && member.clientId().equals(clientId)) {
             remove(group, connection, "left");
-            groupsByConnection.computeIfPresent(
-                    connection,
-                    (any, names) -> {
-                        names.remove(group);
-                        return names.isEmpty() ? null : names;
-                    });
         }
     }
 
     /** Removes the clients of a closed connection from all groups. */
     public void connectionClosed(Connection connection) {
-        Set<String> names = groupsByConnection.remove(connection);
-        if (names != null) {
-            for (String name : names) {
-                remove(name, connection, "connection closed");
-            }
-        }
+        memberships.of(connection).forEach(name -> remove(name, connection, "connection closed"));
     }
 
     private void remove(String name, Connection connection, String reason) {
@@ -213,12 +211,14 @@ public final class ConsumerGroups {
                         name,
                         (any, old) -> {
                             before[0] = old;
+                            memberships.remove(connection, name);
                             ConsumerGroup fewer = old.without(connection);
                             return fewer.hasMembers() ? fewer : null;
                         });
         if (before[0] == null || before[0].memberOrNull(connection) == null) {
             return;
         }
+        before[0].memberOrNull(connection).charge().release();
         log.info(
                 "consumer removed group={} clientId={} peer={} reason={} members={}",
                 name,

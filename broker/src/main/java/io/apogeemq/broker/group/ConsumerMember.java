@@ -1,5 +1,6 @@
 package io.apogeemq.broker.group;
 
+import io.apogeemq.common.budget.Charge;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.command.LanguageCode;
@@ -23,10 +24,17 @@ public final class ConsumerMember {
     private final ConsumerData data;
     private final int fingerprint; // 0: the client uses heartbeats of version 1
     private final Map<String, SubscriptionData> subscriptions;
+    private final Charge charge;
     private volatile long lastHeartbeatNanos;
     private volatile Rights rights; // of the last heartbeat
 
-    ConsumerMember(ClientIdentity client, ConsumerData data, int fingerprint, long nowNanos) {
+    ConsumerMember(
+            ClientIdentity client,
+            ConsumerData data,
+            int fingerprint,
+            long nowNanos,
+            Charge charge) {
+        this.charge = charge;
         this.connection = client.connection();
         this.clientId = client.clientId();
         this.language = client.language();
@@ -40,6 +48,28 @@ public final class ConsumerMember {
             byTopic.merge(subscription.topic(), subscription, ConsumerMember::newer);
         }
         this.subscriptions = Map.copyOf(byTopic);
+    }
+
+    /** The heap of a member, with its part of the group's snapshot. */
+    static long bytes(ClientIdentity client, ConsumerData data) {
+        long bytes = 768 + 4L * data.groupName().length() + 2L * client.clientId().length();
+        for (SubscriptionData it : data.subscriptionDataSet()) {
+            bytes +=
+                    448
+                            + 2L
+                                    * (it.topic().length()
+                                            + it.subString().length()
+                                            + it.expressionType().length());
+            bytes += 72L * it.codeSet().size();
+            for (String tag : it.tagsSet()) {
+                bytes += 96 + 2L * tag.length();
+            }
+        }
+        return bytes;
+    }
+
+    Charge charge() {
+        return charge;
     }
 
     static SubscriptionData newer(SubscriptionData one, SubscriptionData other) {

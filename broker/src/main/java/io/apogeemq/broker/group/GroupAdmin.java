@@ -78,17 +78,17 @@ final class GroupAdmin {
 
     /** Handles UPDATE_AND_CREATE_SUBSCRIPTIONGROUP (200). */
     void createOrUpdate(RemotingCommand request, Reply reply) {
-        save(List.of(SubscriptionGroupConfigJson.fromJson(request.bodyBytes())));
+        save(List.of(SubscriptionGroupConfigJson.fromJson(request.bodyBytes())), reply);
         confirmations.answer(reply);
     }
 
     /** Handles UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST (225): all or none. */
     void createOrUpdateAll(RemotingCommand request, Reply reply) {
-        save(SubscriptionGroupList.fromJson(request.bodyBytes()).groupConfigList());
+        save(SubscriptionGroupList.fromJson(request.bodyBytes()).groupConfigList(), reply);
         confirmations.answer(reply);
     }
 
-    private void save(List<SubscriptionGroupConfig> wanted) {
+    private void save(List<SubscriptionGroupConfig> wanted, Reply reply) {
         for (SubscriptionGroupConfig group : wanted) {
             GroupName.problem(group.groupName())
                     .ifPresent(
@@ -100,6 +100,7 @@ final class GroupAdmin {
         List<SubscriptionGroupConfig> updated =
                 wanted.stream().map(this::applyAttributeChanges).toList();
         confirmations.requireReplicas();
+        updated.forEach(group -> groups.charges().saving(group, reply));
         groups.putAll(updated);
         updated.forEach(group -> log.info("group settings changed settings={}", group));
     }

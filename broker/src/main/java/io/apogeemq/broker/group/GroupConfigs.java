@@ -19,6 +19,7 @@ import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.group.GroupForbidden;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
+import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -70,6 +71,7 @@ public final class GroupConfigs implements StateTable {
 
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
+    private final GroupCharges charges = new GroupCharges();
     private final StateJournal journal;
     private final BooleanSupplier autoCreates;
     private final Clock clock;
@@ -121,6 +123,23 @@ public final class GroupConfigs implements StateTable {
     public SubscriptionGroupConfig findOrCreate(String group) {
         SubscriptionGroupConfig present = groups.get(group);
         return present != null ? present : create(group);
+    }
+
+    /**
+     * The same for a client, which pays for a new group.
+     *
+     * @throws MqException (busy) if it has no room
+     */
+    public SubscriptionGroupConfig findOrCreate(String group, Reply payer) {
+        SubscriptionGroupConfig present = groups.get(group);
+        if (present == null && mayCreate(group) && groups.size() < MAX_GROUPS) {
+            charges.creating(group, payer.account());
+        }
+        return present != null ? present : create(group);
+    }
+
+    public GroupCharges charges() {
+        return charges;
     }
 
     /** Whether a group of this name may be created on first use. */

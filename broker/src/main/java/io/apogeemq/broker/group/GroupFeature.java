@@ -131,6 +131,7 @@ public final class GroupFeature {
                         host.store()::hasQueue);
         host.every(CLEANING_INTERVAL, "unused-groups", unused::clean, host.admin());
         host.every(EXPIRY_INTERVAL, "client-expiry", this::expire);
+        host.onStop("memory of locks", locks()::stopCharging);
         host.onDisconnect(consumers()::connectionClosed);
         host.onDisconnect(producers()::connectionClosed);
         serveSettings(

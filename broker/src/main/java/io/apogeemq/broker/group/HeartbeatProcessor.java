@@ -6,6 +6,7 @@ import io.apogeemq.broker.filter.FilterTable;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
@@ -98,8 +99,13 @@ public final class HeartbeatProcessor {
                         request.language(),
                         request.version(),
                         reply.rights());
+        MqException overLimit = null; // those that have joined already must still be heard
         for (ProducerData producer : data.producerDataSet()) {
-            producers.join(producer.groupName(), client);
+            try {
+                producers.join(producer.groupName(), client);
+            } catch (MqException e) {
+                overLimit = e;
+            }
         }
         boolean wantsFullForm = data.heartbeatFingerprint() == 0;
         RequestRefused refusal = null;
@@ -109,21 +115,27 @@ public final class HeartbeatProcessor {
                 refusal = refusalOrNull(consumer, reply.rights());
             }
             if (refusal == null || mayConsume(consumer, reply.rights())) {
-                isAnyAdmitted = true;
-                wantsFullForm |= !accept(client, consumer, data);
+                try {
+                    wantsFullForm |= !accept(client, consumer, data, reply);
+                    isAnyAdmitted = true;
+                } catch (MqException e) {
+                    overLimit = e;
+                    wantsFullForm = true;
+                }
             } else {
                 consumers.leave(consumer.groupName(), client.clientId(), reply.connection());
                 wantsFullForm = true;
             }
         }
-        if (refusal != null && !isAnyAdmitted) {
-            throw refusal;
+        RuntimeException problem = refusal != null ? refusal : overLimit;
+        if (problem != null && !isAnyAdmitted) {
+            throw problem;
         }
         // The other consumers need a successful answer: see warnOfInvalidFilters.
         reply.send(
                 RemotingCommand.response(
                         ResponseCode.SUCCESS,
-                        refusal == null ? null : refusal.getMessage(),
+                        problem == null ? null : problem.getMessage(),
                         new HeartbeatResponseHeader(SUPPORTS_V2, wantsFullForm)));
     }
 
@@ -188,8 +200,9 @@ public final class HeartbeatProcessor {
     }
 
     /** Returns whether the broker knows the member's subscriptions. */
-    private boolean accept(ClientIdentity client, ConsumerData consumer, HeartbeatData data) {
-        SubscriptionGroupConfig config = configs.findOrCreate(consumer.groupName());
+    private boolean accept(
+            ClientIdentity client, ConsumerData consumer, HeartbeatData data, Reply reply) {
+        SubscriptionGroupConfig config = configs.findOrCreate(consumer.groupName(), reply);
         if (config == null) {
             return false; // the group can't be created: its pulls will get an error
         }

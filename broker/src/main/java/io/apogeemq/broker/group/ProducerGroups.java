@@ -2,6 +2,8 @@ package io.apogeemq.broker.group;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.common.budget.Charge;
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
@@ -11,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,15 +28,18 @@ import org.slf4j.LoggerFactory;
 public final class ProducerGroups {
     private static final Logger log = LoggerFactory.getLogger(ProducerGroups.class);
 
+    private static final int MEMBER_BYTES = 512;
+
+    private record Id(String text, Charge charge) {}
+
     private final long timeoutNanos;
     private final Clock clock;
     private final ConcurrentMap<String, Map<Connection, ProducerMember>> groups =
             new ConcurrentHashMap<>();
-    private final ConcurrentMap<Connection, Set<String>> groupsByConnection =
-            new ConcurrentHashMap<>();
+    private final Memberships memberships = new Memberships();
 
     /** Client id by connection, and the newest heartbeat by client id and user. */
-    private final ConcurrentMap<Connection, String> clientIds = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Connection, Id> clientIds = new ConcurrentHashMap<>();
 
     private final ConcurrentMap<String, Map<String, ClientIdentity>> connections =
             new ConcurrentHashMap<>();
@@ -75,10 +79,10 @@ public final class ProducerGroups {
 
     /** The client id of a connection; empty before the first heartbeat of a producer. */
     public Optional<String> clientIdOf(Connection connection) {
-        return Optional.ofNullable(clientIds.get(connection));
+        return Optional.ofNullable(clientIds.get(connection)).map(Id::text);
     }
 
-    /** Handles a heartbeat of one producer. */
+    /** Handles a heartbeat of one producer; throws {@code MqException} (busy) if its user has no room. */
     void join(String group, ClientIdentity client) {
         connect(client);
         ProducerMember known = groups.getOrDefault(group, Map.of()).get(client.connection());
@@ -86,16 +90,25 @@ public final class ProducerGroups {
             known.touch(client, clock.nanoTime(), clock.millis());
             return;
         }
-        groupsByConnection
-                .computeIfAbsent(client.connection(), any -> ConcurrentHashMap.newKeySet())
-                .add(group);
-        ProducerMember member = new ProducerMember(client, clock.nanoTime(), clock.millis());
+        Charge charge =
+                client.account()
+                        .charge(
+                                Holding.CLIENTS,
+                                MEMBER_BYTES
+                                        + 4L * group.length()
+                                        + 2L * client.clientId().length());
+        memberships.add(client.connection(), group);
+        ProducerMember member =
+                new ProducerMember(client, clock.nanoTime(), clock.millis(), charge);
         groups.compute(
                 group,
                 (name, old) -> {
                     Map<Connection, ProducerMember> more =
                             old == null ? new HashMap<>() : new HashMap<>(old);
-                    more.put(client.connection(), member);
+                    ProducerMember replaced = more.put(client.connection(), member);
+                    if (replaced != null) {
+                        replaced.release();
+                    }
                     return Map.copyOf(more);
                 });
         if (!client.connection().isOpen()) { // it may have closed before it was added
@@ -111,10 +124,12 @@ public final class ProducerGroups {
 
     private void connect(ClientIdentity client) {
         String id = client.clientId();
-        String before = clientIds.put(client.connection(), id);
-        boolean isNew = !id.equals(before);
-        if (isNew && before != null) {
-            forget(before, client.connection());
+        Id before = clientIds.get(client.connection());
+        boolean isNew = before == null || !id.equals(before.text);
+        if (isNew) {
+            Charge charge =
+                    client.account().charge(Holding.CLIENTS, MEMBER_BYTES + 4L * id.length());
+            forget(clientIds.put(client.connection(), new Id(id, charge)), client.connection());
         }
         connections.compute(
                 id,
@@ -126,9 +141,13 @@ public final class ProducerGroups {
                 });
     }
 
-    private void forget(String clientId, Connection connection) {
+    private void forget(Id idOrNull, Connection connection) {
+        if (idOrNull == null) {
+            return;
+        }
+        idOrNull.charge.release();
         connections.computeIfPresent(
-                clientId,
+                idOrNull.text,
                 (any, known) -> {
                     Map<String, ClientIdentity> byUser = without(known, connection);
                     return byUser.isEmpty() ? null : Map.copyOf(byUser);
@@ -148,27 +167,13 @@ public final class ProducerGroups {
         ProducerMember member = groups.getOrDefault(group, Map.of()).get(connection);
         if (member != null && member.clientId().equals(clientId)) {
             remove(group, connection, "left");
-            groupsByConnection.computeIfPresent(
-                    connection,
-                    (any, names) -> {
-                        names.remove(group);
-                        return names.isEmpty() ? null : names;
-                    });
         }
     }
 
     /** Removes the producers of a closed connection from all groups. */
     public void connectionClosed(Connection connection) {
-        String clientId = clientIds.remove(connection);
-        if (clientId != null) {
-            forget(clientId, connection);
-        }
-        Set<String> names = groupsByConnection.remove(connection);
-        if (names != null) {
-            for (String name : names) {
-                remove(name, connection, "connection closed");
-            }
-        }
+        forget(clientIds.remove(connection), connection);
+        memberships.of(connection).forEach(name -> remove(name, connection, "connection closed"));
     }
 
     private void remove(String group, Connection connection, String reason) {
@@ -178,6 +183,8 @@ public final class ProducerGroups {
                     Map<Connection, ProducerMember> fewer = new HashMap<>(old);
                     ProducerMember gone = fewer.remove(connection);
                     if (gone != null) {
+                        gone.release();
+                        memberships.remove(connection, group);
                         log.info(
                                 "producer removed group={} clientId={} peer={} reason={}",
                                 group,

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.group;
 
+import io.apogeemq.common.budget.Charge;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.command.LanguageCode;
 import io.apogeemq.remoting.transport.Connection;
@@ -11,12 +12,14 @@ import io.apogeemq.remoting.transport.Connection;
  */
 public final class ProducerMember {
     private final ClientIdentity client;
+    private final Charge charge;
     private volatile long lastHeartbeatNanos;
     private volatile Rights rights; // of the last heartbeat
     private volatile long lastHeartbeatMillis;
 
-    ProducerMember(ClientIdentity client, long nowNanos, long nowMillis) {
+    ProducerMember(ClientIdentity client, long nowNanos, long nowMillis, Charge charge) {
         this.client = client;
+        this.charge = charge;
         this.lastHeartbeatNanos = nowNanos;
         this.rights = client.rights();
         this.lastHeartbeatMillis = nowMillis;
@@ -53,6 +56,10 @@ public final class ProducerMember {
         rights = sender.rights();
         lastHeartbeatNanos = nowNanos;
         lastHeartbeatMillis = nowMillis;
+    }
+
+    void release() {
+        charge.release();
     }
 
     boolean isExpired(long nowNanos, long timeoutNanos) {

@@ -54,7 +54,8 @@ public final class QueueLockProcessor {
         LockBatchRequestBody wanted = read(request);
 
         List<MessageQueue> open = wanted.mqSet().stream().filter(this::isOpen).toList();
-        List<MessageQueue> held = locks.lock(wanted.consumerGroup(), wanted.clientId(), open);
+        List<MessageQueue> held =
+                locks.lock(wanted.consumerGroup(), wanted.clientId(), open, reply.account());
         keeper.locked(
                 wanted.with(held),
                 reply,

@@ -2,6 +2,9 @@ package io.apogeemq.broker.group;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.common.budget.Account;
+import io.apogeemq.common.budget.Charge;
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection;
@@ -33,7 +36,9 @@ public final class QueueLocks {
     /** A lock expires unless it is renewed within this time. */
     public static final Duration LEASE_TIME = Duration.ofSeconds(60);
 
-    private record Lock(String clientId, long takenNanos) {}
+    private static final int LOCK_BYTES = 320;
+
+    private record Lock(String clientId, long takenNanos, Charge charge) {}
 
     private final Clock clock;
     private final ConcurrentMap<String, Map<MessageQueue, Lock>> byGroup =
@@ -46,9 +51,10 @@ public final class QueueLocks {
 
     /**
      * Locks or renews the queues that are free or the client's; returns those that the client holds
-     * now.
+     * now. A payer without room gets no new locks.
      */
-    public List<MessageQueue> lock(String group, String clientId, Collection<MessageQueue> queues) {
+    public List<MessageQueue> lock(
+            String group, String clientId, Collection<MessageQueue> queues, Account payer) {
         List<MessageQueue> held = new ArrayList<>(queues.size());
         if (queues.isEmpty()) {
             return held;
@@ -60,14 +66,25 @@ public final class QueueLocks {
                     long now = clock.nanoTime();
                     for (MessageQueue queue : queues) {
                         Lock lock = locks.get(queue);
-                        if (lock == null
-                                || isExpired(lock, now)
-                                || lock.clientId.equals(clientId)) {
-                            locks.put(queue, new Lock(clientId, now));
+                        long bytes =
+                                LOCK_BYTES
+                                        + group.length()
+                                        + clientId.length()
+                                        + 2L * queue.topic().length();
+                        boolean isRenewal = lock != null && lock.clientId.equals(clientId);
+                        boolean isFree = lock == null || isExpired(lock, now);
+                        if (isRenewal || (isFree && payer.hasRoom(Holding.LOCKS, bytes))) {
+                            release(
+                                    locks.put(
+                                            queue,
+                                            new Lock(
+                                                    clientId,
+                                                    now,
+                                                    payer.chargeAnyway(Holding.LOCKS, bytes))));
                             held.add(queue);
                         }
                     }
-                    return locks;
+                    return locks.isEmpty() ? null : locks;
                 });
         return held;
     }
@@ -77,10 +94,10 @@ public final class QueueLocks {
         byGroup.computeIfPresent(
                 group,
                 (name, locks) -> {
-                    queues.forEach(locks::remove);
+                    queues.forEach(queue -> release(locks.remove(queue)));
                     return locks;
                 });
-        lock(group, clientId, queues);
+        lock(group, clientId, queues, Account.UNLIMITED);
     }
 
     /** Unlocks the queues that the client holds. */
@@ -91,7 +108,7 @@ public final class QueueLocks {
                     for (MessageQueue queue : queues) {
                         Lock lock = locks.get(queue);
                         if (lock != null && lock.clientId.equals(clientId)) {
-                            locks.remove(queue);
+                            release(locks.remove(queue));
                         }
                     }
                     return locks.isEmpty() ? null : locks;
@@ -144,9 +161,33 @@ public final class QueueLocks {
             byGroup.computeIfPresent(
                     group,
                     (name, locks) -> {
+                        locks.values().stream()
+                                .filter(lock -> isExpired(lock, now))
+                                .forEach(QueueLocks::release);
                         locks.values().removeIf(lock -> isExpired(lock, now));
                         return locks.isEmpty() ? null : locks;
                     });
+        }
+    }
+
+    /** Call when the broker stops or changes its role. A lock that is kept is charged again when it is renewed. */
+    void stopCharging() {
+        Charge none = Account.UNLIMITED.chargeAnyway(Holding.LOCKS, 0);
+        for (String group : byGroup.keySet()) {
+            byGroup.computeIfPresent(
+                    group,
+                    (name, locks) -> {
+                        locks.values().forEach(QueueLocks::release);
+                        locks.replaceAll(
+                                (queue, lock) -> new Lock(lock.clientId, lock.takenNanos, none));
+                        return locks;
+                    });
+        }
+    }
+
+    private static void release(Lock lockOrNull) {
+        if (lockOrNull != null) {
+            lockOrNull.charge.release();
         }
     }
 

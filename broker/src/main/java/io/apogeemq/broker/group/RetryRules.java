@@ -5,6 +5,7 @@ import io.apogeemq.common.group.GroupRetryPolicy;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
+import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
 import java.util.List;
 import java.util.OptionalLong;
@@ -39,8 +40,8 @@ public final class RetryRules {
      *
      * @throws RequestRefused if it does not exist
      */
-    public SubscriptionGroupConfig group(String name) {
-        SubscriptionGroupConfig group = groups.findOrCreate(name);
+    public SubscriptionGroupConfig group(String name, Reply payer) {
+        SubscriptionGroupConfig group = groups.findOrCreate(name, payer);
         if (group == null) {
             throw new RequestRefused(
                     ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
@@ -78,9 +79,9 @@ public final class RetryRules {
      * @param originTopic where the message comes from
      */
     public SendMessageRequestHeader redirected(
-            SendMessageRequestHeader header, String originTopic) {
+            SendMessageRequestHeader header, String originTopic, Reply payer) {
         String name = GroupName.ofRetryOrDeadLetterTopic(header.topic()).orElseThrow();
-        SubscriptionGroupConfig group = group(name);
+        SubscriptionGroupConfig group = group(name, payer);
         int limit = limit(group, header.maxReconsumeTimes());
         boolean isDead =
                 header.reconsumeTimes() > limit

@@ -167,6 +167,14 @@ public final class ConsumerOffsets {
         return positions == null ? 0 : positions.size();
     }
 
+    /** For how many queues there is a place, in all groups together. */
+    public long places() {
+        return byGroup.values().stream()
+                .flatMap(it -> it.values().stream())
+                .mapToLong(TopicPositions::used)
+                .sum();
+    }
+
     /** A number that changes whenever the group is reset in the queue. */
     public int resets(String group, String topic, int queueId) {
         QueuePosition position = position(group, topic, queueId);

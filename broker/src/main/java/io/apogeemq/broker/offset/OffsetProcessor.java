@@ -127,7 +127,7 @@ public final class OffsetProcessor {
     /** Handles UPDATE_CONSUMER_OFFSET. Hot: sent for every queue every five seconds. */
     public void update(RemotingCommand request, Reply reply) {
         var header = UpdateConsumerOffsetRequestHeader.read(request.fields());
-        if (groups.findOrCreate(header.consumerGroup()) == null) {
+        if (groups.findOrCreate(header.consumerGroup(), reply) == null) {
             reply.fail(
                     ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
                     "subscription group [" + header.consumerGroup() + "] does not exist");
@@ -150,6 +150,7 @@ public final class OffsetProcessor {
                             + "'");
             return;
         }
+        groups.charges().pulling(header.consumerGroup(), topic.get(), reply);
         answer(reply, header, offsets.commit(header, reply.connection(), reply.isWanted()));
     }
 

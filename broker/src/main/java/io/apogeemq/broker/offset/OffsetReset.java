@@ -88,7 +88,7 @@ public final class OffsetReset {
 
     public void cloneGroup(RemotingCommand request, Reply reply) {
         ResetPlan plan = planClone(request);
-        groups.findOrCreate(plan.group());
+        groups.findOrCreate(plan.group(), reply);
         apply(plan, reply);
     }
 
@@ -249,6 +249,14 @@ public final class OffsetReset {
 
     private void apply(ResetPlan plan, Reply reply) {
         byte[] answer = answerTo(plan);
+        if (!reply.rights().isSuperUser()) {
+            plan.targets()
+                    .keySet()
+                    .forEach(
+                            topic ->
+                                    groups.charges()
+                                            .pulling(plan.group(), requireTopic(topic), reply));
+        }
         List<GroupReset> resets = new ArrayList<>();
         plan.targets()
                 .forEach(

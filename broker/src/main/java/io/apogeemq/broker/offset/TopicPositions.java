@@ -1,6 +1,7 @@
 package io.apogeemq.broker.offset;
 
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.IntStream;
 
 /**
  * The positions of one group in the queues of one topic, by queue id.
@@ -28,6 +29,10 @@ final class TopicPositions {
     /** An upper bound for queue ids with a position. */
     int size() {
         return byQueue.length();
+    }
+
+    long used() {
+        return IntStream.range(0, size()).filter(queueId -> find(queueId) != null).count();
     }
 
     private synchronized QueuePosition add(int queueId) {

@@ -19,6 +19,9 @@ import java.util.Objects;
 final class Leases {
     static final int NONE = -1;
 
+    /** A place in the arrays, with its share of grants and of the recorded row. */
+    static final int PLACE_BYTES = 72;
+
     /** The order is part of the format. */
     enum State {
         /** With a consumer. */
@@ -71,6 +74,10 @@ final class Leases {
 
     int size() {
         return size;
+    }
+
+    long bytes() {
+        return (long) states.length * PLACE_BYTES;
     }
 
     int count(State state) {

@@ -52,7 +52,7 @@ final class ModeProcessor implements RequestProcessor {
         state.journal()
                 .change(
                         () -> {
-                            check(mode);
+                            check(mode, reply);
                             return List.of(ConsumeModes.entry(mode));
                         });
         if (mode.mode() == RequestMode.Mode.PULL) {
@@ -72,7 +72,7 @@ final class ModeProcessor implements RequestProcessor {
         state.confirmations().answer(reply);
     }
 
-    private void check(RequestMode mode) {
+    private void check(RequestMode mode, Reply reply) {
         if (TopicName.isRetry(mode.topic())) {
             throw new RequestRefused(
                     ResponseCode.NO_PERMISSION,
@@ -85,12 +85,17 @@ final class ModeProcessor implements RequestProcessor {
                     ResponseCode.TOPIC_NOT_EXIST,
                     "topic[" + mode.topic() + "] not exist: create it (mqadmin updateTopic)");
         }
-        if (groups.configs().findOrCreate(mode.consumerGroup()) == null) {
+        if (groups.configs().findOrCreate(mode.consumerGroup(), reply) == null) {
             throw new RequestRefused(
                     ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
                     "subscription group ["
                             + mode.consumerGroup()
                             + "] does not exist, create it (mqadmin updateSubGroup)");
+        }
+        if (!reply.rights().isSuperUser()) {
+            groups.configs()
+                    .charges()
+                    .popping(mode.consumerGroup(), topics.find(mode.topic()).orElseThrow(), reply);
         }
     }
 }

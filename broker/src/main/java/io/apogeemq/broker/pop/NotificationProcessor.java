@@ -30,7 +30,7 @@ final class NotificationProcessor {
     void pollingInfo(RemotingCommand request, Reply reply) {
         var header = PollingInfoRequestHeader.read(request.fields());
         Ask ask = Ask.of(header.consumerGroup(), header.topic(), header.queueId());
-        parts.gate().admit(ask, reply.connection());
+        parts.gate().admit(ask, reply);
         PopTopic popped = parts.popped().findOrNull(ask.group(), ask.topic());
         int waiting =
                 popped == null

@@ -3,10 +3,13 @@ package io.apogeemq.broker.pop;
 import io.apogeemq.broker.pull.LongPollTable;
 import io.apogeemq.broker.pull.Waiter;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.error.ErrorCategory;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageReads;
+import io.apogeemq.store.read.EntryFilter;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -57,8 +60,9 @@ abstract class Poll implements Waiter {
     /** Looks at the queues; never throws. Everything is checked again each time: it may have changed during a wait. */
     final void run(boolean mayBlock) {
         try {
-            queueCount = parts.gate.admit(ask, reply.connection());
+            queueCount = parts.gate.admit(ask, reply);
             popped = parts.popped.findOrAdd(ask.group(), ask.topic());
+            popped.chargeTo(reply.account().user());
             PopGate.Hold hold = parts.gate.holdOrNull(ask);
             if (hold == null) {
                 look(popped, queueCount, mayBlock);
@@ -73,6 +77,8 @@ abstract class Poll implements Waiter {
     final void fail(RuntimeException cause) {
         if (cause instanceof RequestRefused refusal) {
             reply.fail(refusal.responseCode(), refusal.getMessage());
+        } else if (cause instanceof MqException busy && busy.category() == ErrorCategory.BUSY) {
+            reply.fail(ResponseCode.SYSTEM_BUSY, busy.getMessage());
         } else {
             log.error(
                     "pop failed with an internal error group={} topic={}",
@@ -108,8 +114,10 @@ abstract class Poll implements Waiter {
                 holdOrNull == null
                         ? table.park(popped.waiting(), this, Duration.ofNanos(left))
                         : table.hold(this, Duration.ofNanos(Math.min(left, holdOrNull.nanos())));
-        if (parked != LongPollTable.ParkResult.PARKED) {
-            answerNothing(why, parked == LongPollTable.ParkResult.FULL);
+        if (parked instanceof LongPollTable.Full full) {
+            answerNothing(full.why(), true);
+        } else if (parked == LongPollTable.Result.CLOSED) {
+            answerNothing(why, false);
         }
     }
 
@@ -130,6 +138,11 @@ abstract class Poll implements Waiter {
     @Override
     public final String topic() {
         return ask.topic();
+    }
+
+    @Override
+    public final EntryFilter filter() {
+        return ask.filter();
     }
 
     @Override

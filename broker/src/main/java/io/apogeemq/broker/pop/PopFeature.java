@@ -197,11 +197,16 @@ public final class PopFeature {
                 .filter(it -> it.mode() == RequestMode.Mode.PULL)
                 .forEach(it -> popped.findOrAdd(it.consumerGroup(), it.topic()));
         host.onStart(keeper::start);
+        host.onStop("memory of leases", () -> popped.all().forEach(PopTopic::stopCharging));
         host.onStop("leases", keeper);
-        core.groups()
-                .onConsumerLeft((group, holder) -> popped.giveBack(group, holder, clock.millis()));
 
         var gate = new PopGate(host, pulls.checks(), core.groups(), flow.reads(), popped);
+        core.groups()
+                .onConsumerLeft(
+                        (group, holder) -> {
+                            popped.giveBack(group, holder, clock.millis());
+                            gate.left(group, holder);
+                        });
         var parts = new Poll.Parts(host.store(), popped, gate, clock);
         var pops = new PopProcessor(host, parts, keeper, core.acks().withinClientPatience(), stats);
         return new Serving(gate, redelivery, pops, new NotificationProcessor(parts));

@@ -7,6 +7,7 @@ import io.apogeemq.broker.flow.ReadQuotas;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.pull.PullChecks;
 import io.apogeemq.broker.pull.PullConfig;
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.group.ConsumeType;
@@ -15,6 +16,7 @@ import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.pop.NotificationRequestHeader;
 import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
+import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageReads;
@@ -125,7 +127,7 @@ final class PopGate {
      *
      * @throws RequestRefused if the group may not pop it
      */
-    int admit(Ask ask, Connection connection) {
+    int admit(Ask ask, Reply reply) {
         if (TopicName.isRetry(ask.topic())
                 && !ask.topic().equals(GroupName.retryTopic(ask.group()))) {
             throw new RequestRefused(
@@ -134,7 +136,7 @@ final class PopGate {
                             + ask.topic()
                             + "' can't be popped: retries come with the pops of their own topic");
         }
-        return checks.admitPop(ask.group(), ask.topic(), ask.queueId(), connection).readQueueNums();
+        return checks.admitPop(ask.group(), ask.topic(), ask.queueId(), reply).readQueueNums();
     }
 
     /** Why the group gets nothing now; null if nothing holds it back. Hot. */
@@ -177,12 +179,23 @@ final class PopGate {
         return found;
     }
 
+    /** Forgets a consumer that has left its group. */
+    void left(String group, Connection connection) {
+        Map<String, Prefetcher> byGroup = prefetchers.get(connection);
+        if (byGroup != null) {
+            byGroup.remove(group);
+        }
+    }
+
     GroupPace paceOrNull(Ask ask) {
         return quotas.paceOrNull(ask.group());
     }
 
     /** How many more messages the group may lease. */
     int room(PopTopic topic) {
+        if (!topic.payer().hasRoom(Holding.LEASES, Leases.PLACE_BYTES)) {
+            return 0;
+        }
         Limits now = limits;
         return Math.max(
                 0, Math.min(now.perGroup - topic.leasesOfGroup(), now.total - popped.leases()));
@@ -201,7 +214,7 @@ final class PopGate {
                     suppressed);
         }
         return new Hold(
-                "too many popped messages are not acknowledged, see maxPopLeasesPerGroup and maxPopLeases",
+                "too many popped messages are not acknowledged, see maxPopLeasesPerGroup, maxPopLeases and the memory limits",
                 RECHECK_NANOS);
     }
 

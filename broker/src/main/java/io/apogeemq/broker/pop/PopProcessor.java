@@ -13,7 +13,6 @@ import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.store.MessageStore;
 import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Handles POP_MESSAGE (200050): leases messages of any queue of a topic to whoever asks.
@@ -206,17 +205,20 @@ final class PopProcessor implements RequestProcessor {
         }
 
         private void onColdReadThread(Runnable work, PoppedRecords records) {
-            try {
-                coldRead.execute(
-                        () -> {
-                            try {
-                                work.run();
-                            } catch (RuntimeException e) { // the boundary of the handed-over pop
-                                records.takeBack();
-                                fail(e);
-                            }
-                        });
-            } catch (RejectedExecutionException e) {
+            boolean isQueued =
+                    reply().continueOn(
+                                    coldRead,
+                                    () -> {
+                                        try {
+                                            work.run();
+                                        } catch (
+                                                RuntimeException
+                                                        e) { // the boundary of the handed-over pop
+                                            records.takeBack();
+                                            fail(e);
+                                        }
+                                    });
+            if (!isQueued) {
                 records.takeBack();
                 reply().fail(
                                 ResponseCode.SYSTEM_BUSY,
@@ -232,9 +234,7 @@ final class PopProcessor implements RequestProcessor {
                                     isFull
                                             ? ResponseCode.POLLING_FULL
                                             : ResponseCode.POLLING_TIMEOUT,
-                                    isFull
-                                            ? "too many requests are waiting for messages, try again later"
-                                            : why,
+                                    why,
                                     PopMessageResponseHeader.NOTHING));
         }
     }

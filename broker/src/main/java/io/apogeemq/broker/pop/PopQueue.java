@@ -5,6 +5,9 @@ import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.OffsetRow;
 import io.apogeemq.broker.pop.Leases.Grant;
 import io.apogeemq.broker.pop.Leases.State;
+import io.apogeemq.common.budget.Account;
+import io.apogeemq.common.budget.Charge;
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
@@ -83,6 +86,7 @@ final class PopQueue {
     private final OrderlyAttempts orderly = new OrderlyAttempts();
     private long next = ConsumerOffsets.NO_OFFSET;
     private long committed = ConsumerOffsets.NO_OFFSET; // as this queue has last seen or set it
+    private Charge charge = Account.UNLIMITED.chargeAnyway(Holding.LEASES, 0); // null: stopped
     private int resets;
     private int counted; // leases that the limits know of
     private long firstDeadline = Long.MAX_VALUE; // none is earlier
@@ -432,6 +436,22 @@ final class PopQueue {
         isClosed = true;
         endLeases(0, Long.MAX_VALUE);
         noteChange();
+        stopCharging();
+    }
+
+    synchronized void stopCharging() {
+        if (charge != null) {
+            charge.release();
+            charge = null;
+        }
+    }
+
+    /** The arrays of the leases seldom change their size. */
+    private void chargeForLeases() {
+        if (charge != null && charge.bytes() != leases.bytes()) {
+            charge.release();
+            charge = owner.payer().chargeAnyway(Holding.LEASES, leases.bytes());
+        }
     }
 
     // ---- the committed offset
@@ -483,6 +503,7 @@ final class PopQueue {
 
     private void noteChange() {
         isChanged = true;
+        chargeForLeases();
         if (leases.size() != counted) {
             owner.countLeases(leases.size() - counted);
             counted = leases.size();
@@ -537,6 +558,7 @@ final class PopQueue {
         if (!isChanged && leases.size() == 0) {
             isWatched = false;
             leases.shrink();
+            chargeForLeases();
             owner.unwatch(this);
         }
     }

@@ -1,6 +1,7 @@
 package io.apogeemq.broker.pop;
 
 import io.apogeemq.broker.pull.WaitList;
+import io.apogeemq.common.budget.Account;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,6 +30,7 @@ final class PopTopic {
     private boolean isClosed; // guarded by this
     private volatile boolean isV1Foreign;
     private volatile long lastPopMillis;
+    private volatile Account payer = Account.UNLIMITED; // until the first pop
 
     // They only spread the work, so updates may be lost.
     private int pops;
@@ -140,6 +142,21 @@ final class PopTopic {
     /** Wakes a pop if the queue has something for one. */
     void offer(PopQueue queue) {
         all.longPolls().wake(waiting, queue.topic(), queue.queueId());
+    }
+
+    /** The user who pops pays for the leases. Hot. */
+    void chargeTo(Account user) {
+        if (payer != user) {
+            payer = user;
+        }
+    }
+
+    Account payer() {
+        return payer;
+    }
+
+    void stopCharging() {
+        knownQueues().forEach(PopQueue::stopCharging);
     }
 
     int leasesOfGroup() {

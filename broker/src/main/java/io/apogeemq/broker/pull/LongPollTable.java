@@ -1,10 +1,14 @@
 package io.apogeemq.broker.pull;
 
 import io.apogeemq.broker.topic.TopicChangeListener;
+import io.apogeemq.common.budget.Account;
+import io.apogeemq.common.budget.Holding;
+import io.apogeemq.common.budget.Refusal;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.dispatch.ArrivalListener;
+import io.apogeemq.store.read.EntryFilter;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -28,8 +32,7 @@ import java.util.stream.Stream;
  * <p>Each pull has a deadline on the io thread of its connection, where it also resumes. Closing
  * the connection removes its pulls.
  *
- * <p>The number of waiting pulls is bounded. A connection may have no more of them than there are free
- * places: one takes half of all at most.
+ * <p>Each waiting pull is charged to its sender's account.
  *
  * <p>Threads: {@link #onArrival} on the dispatch thread; {@link #park} and {@link #connectionClosed} on
  * the connection's io thread; {@link #wakeGroup}, {@link #release} and {@link #close} on any.
@@ -73,6 +76,11 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
         }
 
         @Override
+        public EntryFilter filter() {
+            return pull.read().filter();
+        }
+
+        @Override
         public boolean isOver() {
             return hasEnded.getAsBoolean();
         }
@@ -97,13 +105,19 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
     }
 
     /** The result of {@link #park}. */
-    public enum ParkResult {
+    public sealed interface ParkResult {}
+
+    public enum Result implements ParkResult {
         PARKED,
-        /** Too many pulls are waiting, in total or on this connection. */
-        FULL,
         /** The broker is stopping: answer now. */
         CLOSED
     }
+
+    /** Too many pulls are waiting. */
+    public record Full(String why) implements ParkResult {}
+
+    /** With its header, its deadline and its place in the lists. */
+    private static final int PULL_BYTES = 512;
 
     private static final WaitList[] NO_QUEUES = {};
 
@@ -208,16 +222,22 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
     public ParkResult park(WaitList list, Waiter waiter, Duration longest) {
         Connection connection = waiter.reply().connection();
         if (closed) {
-            return ParkResult.CLOSED;
+            return Result.CLOSED;
         }
-        Set<ParkedPull> others = byConnection.getOrDefault(connection, Set.of());
-        int free = maxParked - parkedCount.getAndIncrement();
-        if (free <= 0 || others.size() > free) {
+        Account account = waiter.reply().account();
+        long bytes = PULL_BYTES + waiter.filter().ownBytes();
+        Refusal refusal = account.refusalOrNull(Holding.WAITING_PULLS, bytes);
+        if (refusal != null) {
+            return new Full(refusal.text());
+        }
+        if (parkedCount.getAndIncrement() >= maxParked) {
             parkedCount.decrementAndGet();
-            return ParkResult.FULL;
+            return new Full(
+                    "[OVERLOAD]system busy: too many pulls are waiting for messages, try again later");
         }
         waiter.reply().markLongPolling();
-        ParkedPull parked = new ParkedPull(waiter, list);
+        ParkedPull parked =
+                new ParkedPull(waiter, list, account.chargeAnyway(Holding.WAITING_PULLS, bytes));
         byConnection.computeIfAbsent(connection, any -> new HashSet<>()).add(parked);
         parked.expireBy(
                 connection
@@ -232,7 +252,7 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
         } else if (!connection.isOpen()) {
             abandon(parked);
         }
-        return ParkResult.PARKED;
+        return Result.PARKED;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.pull;
 
+import io.apogeemq.common.budget.Charge;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
 import java.util.concurrent.ScheduledFuture;
@@ -20,10 +21,12 @@ import java.util.concurrent.TimeUnit;
 final class ParkedPull {
     private final Waiter waiter;
     private final WaitList list;
+    private final Charge charge;
     private boolean ended;
     private ScheduledFuture<?> deadline;
 
-    ParkedPull(Waiter waiter, WaitList list) {
+    ParkedPull(Waiter waiter, WaitList list, Charge charge) {
+        this.charge = charge;
         this.waiter = waiter;
         this.list = list;
     }
@@ -54,6 +57,7 @@ final class ParkedPull {
             return false;
         }
         ended = true;
+        charge.release();
         if (deadline != null) {
             deadline.cancel(false);
         }

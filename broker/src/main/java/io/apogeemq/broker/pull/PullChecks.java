@@ -15,6 +15,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.pull.PullMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pull.PullSysFlag;
+import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.read.EntryFilter;
@@ -55,12 +56,14 @@ public final class PullChecks {
         this.filters = filters;
     }
 
-    Admitted admit(PullMessageRequestHeader pull, boolean isLite, Connection connection) {
+    Admitted admit(PullMessageRequestHeader pull, boolean isLite, Reply reply) {
+        Connection connection = reply.connection();
         requireBrokerAllows(isLite); // 1, 2
-        SubscriptionGroupConfig group = requireGroup(pull.consumerGroup()); // 3, 4
+        SubscriptionGroupConfig group = requireGroup(pull.consumerGroup(), reply); // 3, 4
         TopicConfig topic = requireTopic(pull.topic()); // 5, 6
         requireQueue(topic, pull.queueId(), connection); // 8
         EntryFilter filter = filter(pull, group, connection); // 9 to 17
+        groups.charges().pulling(pull.consumerGroup(), topic, reply);
         return new Admitted(filter, topic.topicSysFlag(), group.groupSysFlag());
     }
 
@@ -70,15 +73,15 @@ public final class PullChecks {
      * @param queueId negative: any
      * @throws RequestRefused in place of {@link PullRefused}
      */
-    public TopicConfig admitPop(
-            String group, String topicName, int queueId, Connection connection) {
+    public TopicConfig admitPop(String group, String topicName, int queueId, Reply reply) {
         try {
             requireBrokerAllows(false);
             TopicConfig topic = requireTopic(topicName);
             if (queueId >= 0) {
-                requireQueue(topic, queueId, connection);
+                requireQueue(topic, queueId, reply.connection());
             }
-            requireGroup(group);
+            requireGroup(group, reply);
+            groups.charges().popping(group, topic, reply);
             return topic;
         } catch (PullRefused e) {
             throw new RequestRefused(e.responseCode(), e.getMessage());
@@ -98,7 +101,10 @@ public final class PullChecks {
         PullMessageRequestHeader pull = waited.header();
         return PullSysFlag.has(pull.sysFlag(), PullSysFlag.SUBSCRIPTION)
                 ? waited.read().filter()
-                : filter(pull, requireGroup(pull.consumerGroup()), waited.reply().connection());
+                : filter(
+                        pull,
+                        requireGroup(pull.consumerGroup(), waited.reply()),
+                        waited.reply().connection());
     }
 
     /** Hot: one lookup, in a map that is usually empty. */
@@ -143,8 +149,8 @@ public final class PullChecks {
         }
     }
 
-    private SubscriptionGroupConfig requireGroup(String name) {
-        SubscriptionGroupConfig group = groups.findOrCreate(name);
+    private SubscriptionGroupConfig requireGroup(String name, Reply reply) {
+        SubscriptionGroupConfig group = groups.findOrCreate(name, reply);
         if (group == null) {
             throw new PullRefused(
                     ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,

@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param longPolling whether a pull may wait as long as it requests
  * @param shortPollTime how long it waits otherwise
  * @param maxWait upper limit of the requested wait
- * @param maxParked maximum number of waiting pulls; further ones get "busy"
+ * @param maxParked maximum number of waiting pulls, if the memory budget has room for them
  * @param litePull whether lite pull consumers may pull
  */
 public record PullConfig(
@@ -32,11 +32,13 @@ public record PullConfig(
      */
     @Deprecated public static final Duration LONGEST_WAIT = MAX_WAIT;
 
-    /** A waiting pull costs about half a kilobyte. */
-    public static final int MAX_PARKED = 100_000;
+    /**
+     * @deprecated the memory budget limits waiting pulls
+     */
+    @Deprecated public static final int MAX_PARKED = 100_000;
 
     /**
-     * @deprecated use {@link #MAX_PARKED}
+     * @deprecated the memory budget limits waiting pulls
      */
     @Deprecated public static final int MOST_PARKED = MAX_PARKED;
 

@@ -29,7 +29,6 @@ import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
@@ -127,7 +126,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         boolean isLite = request.code() == RequestCode.LITE_PULL_MESSAGE;
         Pull pull;
         try {
-            pull = admitted(header, checks.admit(header, isLite, reply.connection()), reply);
+            pull = admitted(header, checks.admit(header, isLite, reply), reply);
         } catch (PullRefused e) {
             reply.send(PullReply.refused(e));
             return;
@@ -226,17 +225,21 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     }
 
     private void onColdReadThread(Pull pull, Runnable work, Runnable ifNotDone) {
-        try {
-            coldRead.execute(
-                    () -> {
-                        try {
-                            work.run();
-                        } catch (RuntimeException e) { // the boundary of the handed-over pull
-                            ifNotDone.run();
-                            answerFault(pull, e);
-                        }
-                    });
-        } catch (RejectedExecutionException e) {
+        boolean isQueued =
+                pull.reply()
+                        .continueOn(
+                                coldRead,
+                                () -> {
+                                    try {
+                                        work.run();
+                                    } catch (
+                                            RuntimeException
+                                                    e) { // the boundary of the handed-over pull
+                                        ifNotDone.run();
+                                        answerFault(pull, e);
+                                    }
+                                });
+        if (!isQueued) {
             ifNotDone.run();
             pull.reply()
                     .fail(
@@ -339,7 +342,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         long delayNanos =
                 pace == null
                         ? 0
-                        : pace.admit(connection, pull.read(), found.messages(), found.bytes());
+                        : pace.admit(pull.reply(), pull.read(), found.messages(), found.bytes());
         if (delayNanos == 0) {
             return false;
         }
@@ -406,15 +409,10 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
 
     private static void answerUnlessParked(
             Pull pull, ReadResult result, LongPollTable.ParkResult parked) {
-        switch (parked) {
-            case PARKED -> {}
-            case CLOSED -> pull.reply().send(PullReply.nothing(pull, result));
-            case FULL ->
-                    pull.reply()
-                            .fail(
-                                    ResponseCode.SYSTEM_BUSY,
-                                    "[OVERLOAD]system busy: too many pulls are waiting for"
-                                            + " messages, try again later");
+        if (parked instanceof LongPollTable.Full full) {
+            pull.reply().fail(ResponseCode.SYSTEM_BUSY, full.why());
+        } else if (parked == LongPollTable.Result.CLOSED) {
+            pull.reply().send(PullReply.nothing(pull, result));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.apogeemq.broker.pull;
 
 import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.store.read.EntryFilter;
 import java.time.Duration;
 
 /**
@@ -14,6 +15,8 @@ public interface Waiter {
     String group();
 
     String topic();
+
+    EntryFilter filter();
 
     /** Whether the reason for its wait has gone. */
     boolean isOver();

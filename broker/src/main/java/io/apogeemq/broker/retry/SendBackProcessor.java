@@ -131,7 +131,7 @@ public final class SendBackProcessor implements RequestProcessor {
             boolean mayBlock) {
         requireWritableBroker();
         ackPolicy.requireReplicas();
-        SubscriptionGroupConfig group = rules.group(asked.group());
+        SubscriptionGroupConfig group = rules.group(asked.group(), reply);
         Optional<MappedSlice> found = store.message(asked.offset());
         if (found.isEmpty()) {
             throw refused(

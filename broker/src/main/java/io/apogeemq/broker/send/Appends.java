@@ -58,7 +58,7 @@ final class Appends {
         }
         boolean isHalf = send.waits == Send.Waits.FOR_COMMIT;
         if (isHalf) {
-            transactions.add(receipt.queueOffset());
+            transactions.add(receipt.queueOffset(), send.reply.account());
         }
         send.claim.stored(receipt);
         if (isHalf) {

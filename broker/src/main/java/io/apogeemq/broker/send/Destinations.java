@@ -3,6 +3,7 @@ package io.apogeemq.broker.send;
 import io.apogeemq.broker.config.TransactionKeys;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.redelivery.PopRetries;
+import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -76,7 +77,8 @@ final class Destinations {
                         : 0;
         send.dueMillis = mayBeDelayed && level == 0 ? dueMillis(properties) : Send.NOW;
         if (properties.opensTransaction(send.header.producerGroup()) && !TopicName.isRetry(topic)) {
-            requireRoomForTransaction(level > 0 || send.dueMillis != Send.NOW);
+            requireRoomForTransaction(
+                    level > 0 || send.dueMillis != Send.NOW, send.reply.account());
             properties.addTransaction(topic, send.queueId);
             return message(send, TopicName.TRANSACTION_HALF, 0, Send.Waits.FOR_COMMIT);
         }
@@ -152,7 +154,7 @@ final class Destinations {
         return due;
     }
 
-    private void requireRoomForTransaction(boolean isDelayed) {
+    private void requireRoomForTransaction(boolean isDelayed, Account payer) {
         if (isDelayed) {
             throw IllegalMessage.delayedTransaction();
         }
@@ -164,7 +166,7 @@ final class Destinations {
                             + "] sending transaction message is forbidden:"
                             + " rejectTransactionMessage=true");
         }
-        if (!transactions.hasRoom()) {
+        if (!transactions.hasRoom(payer)) {
             throw new RequestRefused(
                     ResponseCode.SYSTEM_BUSY,
                     "[OVERLOAD]system busy: too many transactions are open ('mqadmin"

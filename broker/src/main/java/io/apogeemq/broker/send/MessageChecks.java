@@ -86,7 +86,7 @@ final class MessageChecks {
         if (TopicName.isRetry(send.header.topic())) {
             requireLegalName(send.header.topic());
             requireReader(send);
-            send.header = retries.redirected(send.header, originTopic(send.request));
+            send.header = retries.redirected(send.header, originTopic(send.request), send.reply);
         }
         send.topic = topics.find(send.header.topic()).orElse(null);
         if (send.topic == null) {
@@ -106,6 +106,7 @@ final class MessageChecks {
     private void createTopicFirst(Send send, RequestProcessor next) {
         requireLegalName(send.header.topic()); // existing topics have valid names
         TopicConfig planned = planned(send.header);
+        topics.charges().creating(planned, send.reply);
         RequestProcessor creating =
                 (kept, same) -> {
                     autoCreate.create(planned);

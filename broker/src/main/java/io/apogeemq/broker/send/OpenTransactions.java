@@ -1,6 +1,7 @@
 package io.apogeemq.broker.send;
 
 import io.apogeemq.broker.redelivery.SourceRecord;
+import io.apogeemq.common.budget.Account;
 
 /**
  * The transactions that wait for their end.
@@ -9,11 +10,11 @@ import io.apogeemq.broker.redelivery.SourceRecord;
  */
 public interface OpenTransactions {
 
-    /** Whether another one can be opened. */
-    boolean hasRoom();
+    /** Whether another one can be opened; throws {@code MqException} (busy) if only the payer has no room. */
+    boolean hasRoom(Account payer);
 
     /** A half message was stored at this offset of the half topic's queue. */
-    void add(long queueOffset);
+    void add(long queueOffset, Account payer);
 
     /**
      * Whether a half message was delivered. False if that is not known. May read the disk, so not for

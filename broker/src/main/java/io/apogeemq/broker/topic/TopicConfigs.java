@@ -39,6 +39,7 @@ public final class TopicConfigs implements StateTable {
     private static final String NAME = "topics";
 
     private final ConcurrentHashMap<String, TopicConfig> topics = new ConcurrentHashMap<>();
+    private final TopicCharges charges = new TopicCharges();
     private final StateJournal journal;
     private final Clock clock;
     private final List<TopicChangeListener> listeners = new CopyOnWriteArrayList<>();
@@ -55,6 +56,10 @@ public final class TopicConfigs implements StateTable {
     /** Loads the table; see {@link #wasComplete}. */
     public static TopicConfigs open(StateJournal journal, Clock clock) {
         return journal.open(new TopicConfigs(journal, clock));
+    }
+
+    public TopicCharges charges() {
+        return charges;
     }
 
     /**

@@ -96,7 +96,9 @@ public final class TopicProcessor {
                         header.order(),
                         Map.of());
         confirmations.requireReplicas();
-        topics.createOrUpdate(checked(wanted, TopicAttributes.parse(header.attributes())));
+        TopicConfig checked = checked(wanted, TopicAttributes.parse(header.attributes()));
+        topics.charges().saving(checked, reply);
+        topics.createOrUpdate(checked);
         log.info("topic set by an administrator topic={} config={}", wanted.topicName(), wanted);
         answerWhenRegistered(confirmations.confirm(), reply);
     }
@@ -108,6 +110,7 @@ public final class TopicProcessor {
             wanted.add(checked(topic, topic.attributes()));
         }
         confirmations.requireReplicas();
+        wanted.forEach(topic -> topics.charges().saving(topic, reply));
         topics.createOrUpdateAll(wanted);
         log.info("topics set by an administrator count={}", wanted.size());
         answerWhenRegistered(confirmations.confirm(), reply);

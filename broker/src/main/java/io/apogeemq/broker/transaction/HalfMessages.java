@@ -1,5 +1,7 @@
 package io.apogeemq.broker.transaction;
 
+import io.apogeemq.common.budget.Account;
+import io.apogeemq.common.budget.Holding;
 import java.util.Arrays;
 
 /**
@@ -12,13 +14,16 @@ import java.util.Arrays;
  *                         └─── release ────┘  (its copy could not be stored)
  * </pre>
  *
- * <p>A ring with two bytes for each half message since the oldest open one. Old ones are moved to
+ * <p>A ring with six bytes for each half message since the oldest open one. Old ones are moved to
  * the end of the half topic ({@link TransactionChecker}), so it stays small.
  *
  * <p>Threads: safe for any thread; the lock is held for a few instructions.
  */
 final class HalfMessages {
     static final long NONE = -1;
+
+    /** Of an open half message: its slots, in a ring that is up to twice as long as needed. */
+    static final int BYTES = 16;
 
     /** Above this many open half messages, new ones are refused. */
     static final int MOST_OPEN = 1_000_000;
@@ -39,6 +44,7 @@ final class HalfMessages {
     /** By queue offset: 1 + number of checks of an open half message, else a HalfState or 0. */
     private short[] ring = new short[INITIAL_SPAN];
 
+    private Account[] payers = new Account[INITIAL_SPAN]; // by the same slots; null: nobody pays
     private long first; // no half message below is open
     private long end; // of the known ones
     private int open;
@@ -67,6 +73,7 @@ final class HalfMessages {
             span *= 2;
         }
         ring = new short[span];
+        payers = new Account[span];
         first = from;
         end = to;
         for (long at = from; at < to; at++) {
@@ -97,7 +104,11 @@ final class HalfMessages {
         return open < MOST_OPEN && end - first < MOST_SPAN;
     }
 
-    synchronized void add(long queueOffset) {
+    void add(long queueOffset) {
+        add(queueOffset, Account.UNLIMITED);
+    }
+
+    synchronized void add(long queueOffset, Account payer) {
         while (queueOffset - first >= ring.length) {
             grow();
         }
@@ -105,14 +116,19 @@ final class HalfMessages {
             ring[slot(end++)] = UNKNOWN;
         }
         ring[slot(queueOffset)] = HalfState.OPEN.code;
+        payers[slot(queueOffset)] = payer.user();
+        payer.add(Holding.TRANSACTIONS, BYTES);
         open++;
     }
 
     private void grow() {
         short[] old = ring;
+        Account[] oldPayers = payers;
         ring = new short[old.length * 2];
+        payers = new Account[ring.length];
         for (long at = Math.max(0, end - old.length); at < end; at++) {
             ring[slot(at)] = old[(int) (at & (old.length - 1))];
+            payers[slot(at)] = oldPayers[(int) (at & (old.length - 1))];
         }
     }
 
@@ -175,6 +191,7 @@ final class HalfMessages {
 
     private void settle(long queueOffset, HalfState how) {
         ring[slot(queueOffset)] = how.code;
+        repay(slot(queueOffset));
         open--;
         while (first < end && ring[slot(first)] < 0) {
             first++;
@@ -271,6 +288,25 @@ final class HalfMessages {
     /** End of the known half messages. */
     synchronized long end() {
         return end;
+    }
+
+    /** Who pays for an open half message. */
+    synchronized Account payer(long queueOffset) {
+        Account payer = isOpen(queueOffset) ? payers[slot(queueOffset)] : null;
+        return payer == null ? Account.UNLIMITED : payer;
+    }
+
+    synchronized void repayAll() {
+        for (int slot = 0; slot < payers.length; slot++) {
+            repay(slot);
+        }
+    }
+
+    private void repay(int slot) {
+        if (payers[slot] != null) {
+            payers[slot].giveBack(Holding.TRANSACTIONS, BYTES);
+            payers[slot] = null;
+        }
     }
 
     /** Number of open half messages. */

@@ -3,6 +3,8 @@ package io.apogeemq.broker.transaction;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.send.OpenTransactions;
+import io.apogeemq.common.budget.Account;
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.store.MessageStore;
 
 /**
@@ -14,13 +16,14 @@ record SentHalves(HalfMessages halves, HalfReader reader, MessageStore store, Li
         implements OpenTransactions {
 
     @Override
-    public boolean hasRoom() {
+    public boolean hasRoom(Account payer) {
+        payer.requireRoom(Holding.TRANSACTIONS, HalfMessages.BYTES);
         return halves.hasRoom();
     }
 
     @Override
-    public void add(long queueOffset) {
-        halves.add(queueOffset);
+    public void add(long queueOffset, Account payer) {
+        halves.add(queueOffset, payer);
     }
 
     @Override

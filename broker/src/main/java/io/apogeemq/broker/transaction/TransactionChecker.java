@@ -3,6 +3,7 @@ package io.apogeemq.broker.transaction;
 import io.apogeemq.broker.delay.TimedWork;
 import io.apogeemq.broker.redelivery.Copy;
 import io.apogeemq.broker.redelivery.SourceRecord;
+import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
@@ -168,8 +169,9 @@ final class TransactionChecker implements TimedWork {
     }
 
     private void move(HalfRecord half, int checks) {
+        Account payer = halves.payer(half.record().queueOffset());
         if (end(half, half.moved(checks), HalfState.MOVED)) {
-            halves.add(receipt.queueOffset());
+            halves.add(receipt.queueOffset(), payer);
             halves.setChecks(receipt.queueOffset(), checks);
         }
     }

@@ -138,6 +138,7 @@ public final class Transactions implements Deliveries.Guest {
     /** Records the last ends, after the timer has stopped. */
     @Override
     public void close() {
+        halves.repayAll();
         opRecords.close();
     }
 }

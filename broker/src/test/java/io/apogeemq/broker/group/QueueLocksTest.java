@@ -2,6 +2,7 @@ package io.apogeemq.broker.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.topic.MessageQueue;
 import java.util.ArrayList;
@@ -24,40 +25,40 @@ class QueueLocksTest {
 
     @Test
     void givesAFreeQueueToTheFirstThatAsks() {
-        assertEquals(List.of(QUEUE), locks.lock("G", "a", List.of(QUEUE)));
-        assertEquals(List.of(), locks.lock("G", "b", List.of(QUEUE)));
+        assertEquals(List.of(QUEUE), locks.lock("G", "a", List.of(QUEUE), Account.UNLIMITED));
+        assertEquals(List.of(), locks.lock("G", "b", List.of(QUEUE), Account.UNLIMITED));
     }
 
     @Test
     void locksAreIndependentPerGroup() {
-        locks.lock("G", "a", List.of(QUEUE));
+        locks.lock("G", "a", List.of(QUEUE), Account.UNLIMITED);
 
-        assertEquals(List.of(QUEUE), locks.lock("H", "b", List.of(QUEUE)));
+        assertEquals(List.of(QUEUE), locks.lock("H", "b", List.of(QUEUE), Account.UNLIMITED));
     }
 
     @Test
     void ignoresAnUnlockByAnother() {
-        locks.lock("G", "a", List.of(QUEUE));
+        locks.lock("G", "a", List.of(QUEUE), Account.UNLIMITED);
 
         locks.unlock("G", "b", List.of(QUEUE));
 
-        assertEquals(List.of(), locks.lock("G", "b", List.of(QUEUE)));
+        assertEquals(List.of(), locks.lock("G", "b", List.of(QUEUE), Account.UNLIMITED));
     }
 
     @Test
     void anExpiredLockCanBeTakenOver() {
-        locks.lock("G", "a", List.of(QUEUE));
+        locks.lock("G", "a", List.of(QUEUE), Account.UNLIMITED);
 
         clock.advance(QueueLocks.LEASE_TIME);
-        assertEquals(List.of(), locks.lock("G", "b", List.of(QUEUE)));
+        assertEquals(List.of(), locks.lock("G", "b", List.of(QUEUE), Account.UNLIMITED));
 
         clock.advanceMillis(1);
-        assertEquals(List.of(QUEUE), locks.lock("G", "b", List.of(QUEUE)));
+        assertEquals(List.of(QUEUE), locks.lock("G", "b", List.of(QUEUE), Account.UNLIMITED));
     }
 
     @Test
     void removesGroupsWithoutValidLocks() {
-        locks.lock("G", "a", List.of(QUEUE));
+        locks.lock("G", "a", List.of(QUEUE), Account.UNLIMITED);
         clock.advance(QueueLocks.LEASE_TIME.plusMillis(1));
 
         locks.expire();
@@ -88,7 +89,8 @@ class QueueLocksTest {
                     owner.put(step.queueId, step.client);
                     since.put(step.queueId, time.millis());
                 }
-                assertEquals(expected, tested.lock("G", step.client, List.of(queue)));
+                assertEquals(
+                        expected, tested.lock("G", step.client, List.of(queue), Account.UNLIMITED));
             } else {
                 tested.unlock("G", step.client, List.of(queue));
                 if (isOwn) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
@@ -170,8 +171,7 @@ class LongPollTest {
 
     @Test
     void oneConnectionLeavesPlacesForOthers() throws Exception {
-        broker.close();
-        broker = new BrokerFixture(directory, config -> config.withMaxParked(4));
+        broker.budget().setLimit(Holding.WAITING_PULLS, 6 * 512);
         broker.createTopic("T", 8, 6);
         for (int queueId = 0; queueId < 3; queueId++) {
             int parked = queueId + 1;
@@ -186,6 +186,19 @@ class LongPollTest {
             pullWaiting(other, 0);
             await().until(() -> broker.parkedPulls() == 4);
         }
+    }
+
+    @Test
+    void theSettingLimitsWaitingPulls() throws Exception {
+        broker.close();
+        broker = new BrokerFixture(directory, config -> config.withMaxParked(1));
+        broker.createTopic("T", 8, 6);
+        broker.pullWaiting("T", 0, 0, 20_000, "*");
+        await().until(() -> broker.parkedPulls() == 1);
+
+        assertEquals(
+                ResponseCode.SYSTEM_BUSY,
+                broker.pullWaiting("T", 1, 0, 20_000, "*").get(5, SECONDS).code());
     }
 
     @Test

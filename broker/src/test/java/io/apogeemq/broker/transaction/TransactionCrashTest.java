@@ -18,6 +18,7 @@ import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.state.JournalFixture;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.stats.BrokerStats;
+import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
@@ -274,7 +275,7 @@ class TransactionCrashTest {
                                     new byte[1 + random.nextInt(600)],
                                     properties));
             if (outcome instanceof AppendOutcome.Appended appended) {
-                transactions.open().add(appended.queueOffset());
+                transactions.open().add(appended.queueOffset(), Account.UNLIMITED);
                 sent.queueOffset = appended.queueOffset();
                 sent.physicalOffset = appended.physicalOffset();
                 sent.endOffset = appended.physicalOffset() + appended.recordBytes();

@@ -266,7 +266,7 @@ class GatewayBadInputTest {
             }
 
             assertTrue(
-                    most <= Math.max(10 * MIB, Runtime.getRuntime().maxMemory() / 9),
+                    most <= Math.max(10 * MIB, Runtime.getRuntime().maxMemory() / 6),
                     most + " bytes");
             client.send(withBody("T", MIB));
         }

@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.concurrent.Workers;
@@ -27,6 +28,7 @@ import java.util.function.Consumer;
 
 /** One life of a program on a simulated host: its clock, its threads and its sockets. */
 final class SimulatedProcess implements Machine, Clock {
+    private final MemoryBudget budget = new MemoryBudget(256 << 20, 256 << 20);
     private static final long START_MILLIS = 1_800_000_000_000L;
 
     private final Timeline time;
@@ -147,6 +149,11 @@ final class SimulatedProcess implements Machine, Clock {
     @Override
     public Loop loop(String name, Loop.Turn turn, Consumer<Throwable> onFailure) {
         return new SimulatedLoop(name, turn, onFailure);
+    }
+
+    @Override
+    public MemoryBudget budget() {
+        return budget;
     }
 
     @Override

@@ -55,7 +55,10 @@ public final class MonitoringPort implements AutoCloseable {
         Scrapes scrapes =
                 new Scrapes(
                         () -> servers.health().get().isReady(),
-                        out -> servers.metrics().collect(out));
+                        out -> {
+                            new BudgetMetrics(loops.budget()).collect(out);
+                            servers.metrics().collect(out);
+                        });
         this.routes =
                 new Routes()
                         .get("/metrics", request -> scrapes.response())

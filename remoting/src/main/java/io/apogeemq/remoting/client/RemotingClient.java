@@ -3,7 +3,6 @@ package io.apogeemq.remoting.client;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.ConnectionListener;
-import io.apogeemq.remoting.server.InFlightLimits;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RequestDispatcher;
 import io.apogeemq.remoting.transport.ChannelConnection;
@@ -47,10 +46,7 @@ public final class RemotingClient implements Caller {
             ConnectionListener listener) {
         this.loops = loops;
         this.connections =
-                new ConnectionPool(
-                        config,
-                        loops,
-                        new RequestDispatcher(processors, InFlightLimits.DEFAULT, listener));
+                new ConnectionPool(config, loops, new RequestDispatcher(processors, listener));
         this.silentPeers = new SilentPeers(config.silenceTimeout());
     }
 
@@ -60,8 +56,7 @@ public final class RemotingClient implements Caller {
                 new ConnectionPool(
                         parent.connections,
                         ioThread,
-                        new RequestDispatcher(
-                                processors, InFlightLimits.DEFAULT, ConnectionListener.NONE));
+                        new RequestDispatcher(processors, ConnectionListener.NONE));
         this.silentPeers = parent.silentPeers;
     }
 

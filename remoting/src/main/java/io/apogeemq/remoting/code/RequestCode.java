@@ -638,6 +638,19 @@ public final class RequestCode {
         return NAMES;
     }
 
+    /** Whether the body of a client's request consists of messages. */
+    public static boolean carriesMessages(int code) {
+        return switch (code) {
+            case SEND_MESSAGE,
+                    SEND_MESSAGE_V2,
+                    SEND_BATCH_MESSAGE,
+                    SEND_REPLY_MESSAGE,
+                    SEND_REPLY_MESSAGE_V2 ->
+                    true;
+            default -> false;
+        };
+    }
+
     /**
      * Restores the request code from the 16-bit field of a binary header.
      *

@@ -1,6 +1,7 @@
 package io.apogeemq.remoting.machine;
 
 import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.concurrent.Workers;
@@ -42,6 +43,11 @@ public abstract class ForwardingMachine implements Machine {
     @Override
     public Loop loop(String name, Loop.Turn turn, Consumer<Throwable> onFailure) {
         return inner.loop(name, turn, onFailure);
+    }
+
+    @Override
+    public MemoryBudget budget() {
+        return inner.budget();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.apogeemq.remoting.machine;
 
 import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.common.concurrent.Workers;
@@ -45,6 +46,9 @@ public interface Machine extends Loops {
     }
 
     Clock clock();
+
+    /** What peers may make this process keep. */
+    MemoryBudget budget();
 
     /** A pool of threads with a bounded queue. */
     Workers workers(String name, int threads, int queueCapacity);

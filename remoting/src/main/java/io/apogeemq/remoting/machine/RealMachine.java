@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.machine;
 
+import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
@@ -30,6 +31,11 @@ record RealMachine(EventLoops ioThreads, Clock clock) implements Machine {
     @Override
     public Loop loop(String name, Loop.Turn turn, Consumer<Throwable> onFailure) {
         return new LoopThread(name, turn, onFailure);
+    }
+
+    @Override
+    public MemoryBudget budget() {
+        return ioThreads.budget();
     }
 
     @Override

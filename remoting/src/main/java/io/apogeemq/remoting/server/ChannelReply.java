@@ -1,18 +1,19 @@
 package io.apogeemq.remoting.server;
 
+import io.apogeemq.common.budget.Account;
+import io.apogeemq.common.budget.Holding;
+import io.apogeemq.common.budget.Refusal;
 import io.apogeemq.remoting.access.Rights;
+import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.command.SerializeType;
 import io.apogeemq.remoting.server.RequestTimes.Result;
 import io.apogeemq.remoting.transport.ChannelConnection;
 import io.apogeemq.remoting.transport.Connection;
-import io.apogeemq.remoting.transport.FrameMemory;
 import io.netty.buffer.ByteBuf;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.net.InetAddress;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +34,11 @@ final class ChannelReply implements Reply {
 
     private static final int MAX_COPIED_BYTES = 64 * 1024; // size of a read buffer
 
+    /** With the objects that its processor keeps. */
+    private static final int DEFERRED_BYTES = 256;
+
+    private static final int USUAL_HEADER_BYTES = 1024;
+
     private static final int OPEN = 0;
     private static final int DEFERRED = 1;
     private static final int ANSWERED = 2;
@@ -51,6 +57,7 @@ final class ChannelReply implements Reply {
     private final int opaque;
     private final SerializeType encoding;
     private final boolean wanted;
+    private final int deferredBytes;
     private volatile int state;
 
     // written by the io thread, before it passes the reply on
@@ -60,6 +67,7 @@ final class ChannelReply implements Reply {
     private boolean isSupported;
     private boolean isLongPolling;
     private Rights rights = Rights.ALL;
+    private Account payer; // set when it is deferred, since the rights may be granted later
 
     ChannelReply(RemotingCommand request, ChannelConnection connection, AtomicInteger inFlight) {
         this.connection = connection;
@@ -68,6 +76,9 @@ final class ChannelReply implements Reply {
         this.opaque = request.opaque();
         this.encoding = request.encoding();
         this.wanted = !request.isOneway();
+        int headerBytes = request.receivedBytes() - request.body().readableBytes();
+        boolean keepsMore = headerBytes > USUAL_HEADER_BYTES && !RequestCode.carriesMessages(code);
+        this.deferredBytes = DEFERRED_BYTES + (keepsMore ? 2 * headerBytes : 0);
     }
 
     void time(RequestTimes into, ReadTimer ofThread, boolean hasProcessor) {
@@ -103,8 +114,7 @@ final class ChannelReply implements Reply {
             return;
         }
         if (before == DEFERRED) {
-            inFlight.decrementAndGet();
-            connection.deferredReplies().decrementAndGet();
+            countDeferred(-1);
         }
         rights.answered(response);
         if (times != null) {
@@ -129,30 +139,32 @@ final class ChannelReply implements Reply {
 
     @Override
     public boolean handOver(RemotingCommand request, Executor executor, RequestProcessor next) {
-        FrameMemory memory = connection.frameMemory();
-        InetAddress peer = connection.remoteAddress().getAddress();
+        Account account = account();
         int bytes = request.receivedBytes();
         RemotingCommand kept = kept(request);
-        if (!memory.take(peer, bytes)) {
+        if (!account.tryTake(Holding.FRAMES, bytes)) {
             kept.release();
             return false;
         }
-        try {
-            executor.execute(
-                    () -> {
-                        try {
-                            RequestDispatcher.run(next, kept, this);
-                        } finally {
-                            kept.release();
-                            memory.giveBack(peer, bytes);
-                        }
-                    });
-            return true;
-        } catch (RejectedExecutionException e) {
-            kept.release();
-            memory.giveBack(peer, bytes);
-            return false;
+        Runnable release =
+                () -> {
+                    kept.release();
+                    account.giveBack(Holding.FRAMES, bytes);
+                };
+        boolean isQueued =
+                continueOn(
+                        executor,
+                        () -> {
+                            try {
+                                RequestDispatcher.run(next, kept, this);
+                            } finally {
+                                release.run();
+                            }
+                        });
+        if (!isQueued) {
+            release.run();
         }
+        return isQueued;
     }
 
     /** Small bodies are copied: otherwise they would keep the whole read buffer in memory. */
@@ -174,12 +186,24 @@ final class ChannelReply implements Reply {
         if (!wanted || state == ANSWERED) {
             return;
         }
-        inFlight.incrementAndGet();
-        connection.deferredReplies().incrementAndGet();
+        payer = account();
+        countDeferred(1);
         if (!STATE.compareAndSet(this, OPEN, DEFERRED)) { // answered in the meantime
-            inFlight.decrementAndGet();
-            connection.deferredReplies().decrementAndGet();
+            countDeferred(-1);
         }
+    }
+
+    private void countDeferred(int more) {
+        inFlight.addAndGet(more);
+        payer.add(Holding.REQUESTS, (long) more * deferredBytes);
+    }
+
+    /** Why the sender gets no more requests in flight, or null. Hot: usually it has none. */
+    Refusal refusalOrNull() {
+        Account account = account();
+        boolean isHarmless =
+                account.bytes(Holding.REQUESTS) == 0 && deferredBytes == DEFERRED_BYTES;
+        return isHarmless ? null : account.refusalOrNull(Holding.REQUESTS, deferredBytes);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.apogeemq.remoting.server;
 
+import io.apogeemq.common.budget.Charge;
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.command.Unpacker;
 import io.netty.util.internal.PlatformDependent;
@@ -18,10 +20,12 @@ public final class KeptRequest {
 
     private final RemotingCommand packed;
     private final Reply reply;
+    private final Charge charge;
 
     public KeptRequest(RemotingCommand request, Reply reply) {
         this.packed = request.pack();
         this.reply = reply;
+        this.charge = reply.account().chargeAnyway(Holding.WAITING_SENDS, memoryBytes(request));
     }
 
     /** What all kept requests may take. Frames have half of the direct memory, and answers need some. */
@@ -45,12 +49,14 @@ public final class KeptRequest {
             RequestDispatcher.run(processor, packed.unpack(unpacker), reply);
         } finally {
             packed.release();
+            charge.release();
         }
     }
 
     /** Frees the request without processing it; the caller answers. */
     public Reply giveUp() {
         packed.release();
+        charge.release();
         return reply;
     }
 }

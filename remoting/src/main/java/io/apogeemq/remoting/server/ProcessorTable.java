@@ -9,6 +9,7 @@ import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.IntPredicate;
 
 /** Maps request codes to processors and the threads they run on. Immutable. */
 public final class ProcessorTable {
@@ -78,6 +79,7 @@ public final class ProcessorTable {
     public static final class GuardedBuilder {
         private final Builder table = new Builder();
         private final Guard guard;
+        private IntPredicate carriesMessages; // null: requests of any size are parsed
 
         private GuardedBuilder(Guard guard) {
             this.guard = Objects.requireNonNull(guard, "guard");
@@ -86,6 +88,12 @@ public final class ProcessorTable {
         /** See {@link Builder#beforeAnswers}. */
         public GuardedBuilder beforeAnswers(Runnable publish) {
             table.beforeAnswers(publish);
+            return this;
+        }
+
+        /** Limits the requests that are declared from now on, see {@link LargeRequests}. */
+        public GuardedBuilder limitingParsing(IntPredicate codesWithMessages) {
+            carriesMessages = codesWithMessages;
             return this;
         }
 
@@ -115,9 +123,8 @@ public final class ProcessorTable {
 
         private Route route(
                 int code, RequestProcessor processor, Permission permission, Executor executor) {
-            Route open = new Route(processor, executor);
             if (!guard.declare(code, permission)) {
-                return open;
+                return new Route(limited(code, processor), executor);
             }
             // On the processor's thread, since the check may have to read a large body.
             RequestProcessor checked =
@@ -126,7 +133,15 @@ public final class ProcessorTable {
                         processor.process(request, reply);
                     };
             return new Route(
-                    checked, executor, (request, peer) -> guard.admit(permission, request, peer));
+                    limited(code, checked),
+                    executor,
+                    (request, peer) -> guard.admit(permission, request, peer));
+        }
+
+        private RequestProcessor limited(int code, RequestProcessor processor) {
+            return carriesMessages == null
+                    ? processor
+                    : new LargeRequests(processor, carriesMessages.test(code));
         }
 
         public ProcessorTable build() {

@@ -44,7 +44,7 @@ public final class RemotingServer implements Server {
             ConnectionListener listener) {
         this.config = config;
         this.loops = loops;
-        this.dispatcher = new RequestDispatcher(processors, config.inFlight(), listener);
+        this.dispatcher = new RequestDispatcher(processors, listener);
     }
 
     /**
@@ -142,6 +142,10 @@ public final class RemotingServer implements Server {
                         channel.remoteAddress(),
                         config.maxConnections());
             }
+            return false;
+        }
+        if (!ConnectionLimit.charge(loops.budget(), channel, ConnectionLimit.CONNECTION_BYTES)) {
+            countClosed();
             return false;
         }
         channel.closeFuture().addListener(countClosed);

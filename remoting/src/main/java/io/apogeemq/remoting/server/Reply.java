@@ -1,5 +1,8 @@
 package io.apogeemq.remoting.server;
 
+import io.apogeemq.common.budget.Account;
+import io.apogeemq.common.budget.Holding;
+import io.apogeemq.common.budget.Refusal;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -7,12 +10,16 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.transport.Connection;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * The answer to one request, to be sent exactly once, from any thread. A second answer is logged
  * and dropped; answers to one-way requests are dropped silently.
  */
 public interface Reply {
+    /** Fixed, so that the limit of queued work stands for a number of places in the queues. */
+    int QUEUED_BYTES = 2048;
+
     /** Sends the response, taking over its body. */
     void send(RemotingCommand response);
 
@@ -49,6 +56,34 @@ public interface Reply {
      */
     boolean handOver(RemotingCommand request, Executor executor, RequestProcessor next);
 
+    /** The same for work that no longer needs the request. */
+    default boolean continueOn(Executor executor, Runnable work) {
+        Account account = account();
+        if (queueRefusalOrNull() != null) {
+            return false;
+        }
+        account.add(Holding.QUEUED_WORK, QUEUED_BYTES);
+        try {
+            executor.execute(
+                    () -> {
+                        account.giveBack(Holding.QUEUED_WORK, QUEUED_BYTES);
+                        work.run();
+                    });
+            return true;
+        } catch (RejectedExecutionException e) {
+            account.giveBack(Holding.QUEUED_WORK, QUEUED_BYTES);
+            return false;
+        }
+    }
+
+    /** One request of a user always finds room. Otherwise a user at the limit could not delete anything. */
+    default Refusal queueRefusalOrNull() {
+        Account account = account();
+        return account.user().bytes(Holding.QUEUED_WORK) == 0
+                ? null
+                : account.refusalOrNull(Holding.QUEUED_WORK, QUEUED_BYTES);
+    }
+
     /** Notes that the request waits for an event, so that its time says nothing about the server. */
     default void markLongPolling() {}
 
@@ -58,6 +93,11 @@ public interface Reply {
     /** What the sender may do, for checks that the request's permission can't make beforehand. */
     default Rights rights() {
         return Rights.ALL;
+    }
+
+    /** Pays for what this request makes the server keep. */
+    default Account account() {
+        return connection().account(rights().user());
     }
 
     /** The connection of the request. */

@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.server;
 
+import io.apogeemq.common.budget.Refusal;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.access.Signers;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -25,8 +26,6 @@ public final class RequestDispatcher implements RequestReceiver {
     private static final Logger log = LoggerFactory.getLogger(RequestDispatcher.class);
     private static final int FIRST_VERSION_WITH_GO_AWAY = 476; // after 5.3.1
 
-    private final InFlightLimits limits;
-
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicInteger waitingForTurns = new AtomicInteger();
     private final ThreadLocal<ReadTimer> timers = ThreadLocal.withInitial(ReadTimer::new);
@@ -35,10 +34,9 @@ public final class RequestDispatcher implements RequestReceiver {
     private volatile boolean draining;
 
     /** Creates a dispatcher for all connections of a server or client. */
-    public RequestDispatcher(
-            ProcessorTable processors, InFlightLimits limits, ConnectionListener listener) {
+    public RequestDispatcher(ProcessorTable processors, ConnectionListener listener) {
         this.processors = processors;
-        this.limits = limits;
+
         this.listener = listener;
     }
 
@@ -107,10 +105,6 @@ public final class RequestDispatcher implements RequestReceiver {
                     " request type " + request.code() + " not supported");
         } else if (draining && request.version() >= FIRST_VERSION_WITH_GO_AWAY) {
             reply.fail(ResponseCode.GO_AWAY, "please go away");
-        } else if (isOverloaded(connection)) {
-            reply.fail(
-                    ResponseCode.SYSTEM_BUSY,
-                    "[OVERLOAD]system busy: too many requests are waiting for an answer, try again later");
         } else if (route.admission() == null || isAdmitted(route, request, reply, connection)) {
             dispatch(route, request, reply);
         }
@@ -166,18 +160,19 @@ public final class RequestDispatcher implements RequestReceiver {
     }
 
     private static void dispatch(Route route, RemotingCommand request, ChannelReply reply) {
-        if (route.executor() == null) {
+        Refusal overload = reply.refusalOrNull();
+        if (overload == null && route.executor() != null) {
+            overload = reply.queueRefusalOrNull();
+        }
+        if (overload != null) {
+            reply.fail(ResponseCode.SYSTEM_BUSY, overload.text());
+        } else if (route.executor() == null) {
             run(route.processor(), request, reply);
         } else if (!reply.handOver(request, route.executor(), route.processor())) {
             reply.fail(
                     ResponseCode.SYSTEM_BUSY,
                     "[OVERLOAD]system busy: too much work of this kind is queued, try again later");
         }
-    }
-
-    private boolean isOverloaded(ChannelConnection connection) {
-        return connection.deferredReplies().get() >= limits.perConnection()
-                || inFlight.get() >= limits.inAll();
     }
 
     /** The boundary where a processor's exception becomes an answer. */

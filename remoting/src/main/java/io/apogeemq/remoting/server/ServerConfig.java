@@ -12,11 +12,8 @@ import java.util.List;
  *     once
  */
 public record ServerConfig(
-        String bindAddress,
-        List<Integer> ports,
-        int maxConnections,
-        InFlightLimits inFlight,
-        ConnectionOptions connection) {
+        String bindAddress, List<Integer> ports, int maxConnections, ConnectionOptions connection) {
+
     public ServerConfig {
         ports = List.copyOf(ports);
         if (ports.isEmpty() || maxConnections <= 0) {
@@ -35,7 +32,6 @@ public record ServerConfig(
                 "0.0.0.0",
                 List.of(port),
                 ConnectionLimit.ofThisProcess(),
-                InFlightLimits.DEFAULT,
                 ConnectionOptions.DEFAULT);
     }
 }

@@ -1,5 +1,8 @@
 package io.apogeemq.remoting.transport;
 
+import io.apogeemq.common.budget.Account;
+import io.apogeemq.common.budget.Holding;
+import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.remoting.command.CorruptFrameException;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.tls.Failures;
@@ -15,8 +18,10 @@ import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -47,12 +52,16 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
 
     private static final int MEMORY_CHECK_MILLIS = 20;
 
+    /** What may have been read of a frame that waits for memory. */
+    private static final int READ_BYTES = 64 * 1024;
+
     private final Channel channel;
     private final InetSocketAddress remoteAddress;
     private final ConnectionOptions options;
     private final RequestReceiver receiver;
     private final boolean accepted; // the peer opened the connection
-    private final FrameMemory frameMemory;
+    private final MemoryBudget budget;
+    private final Account ofAddress;
     private final ReceivedBytes received;
     private final PendingCalls pendingCalls;
     private final OutboundBytes out;
@@ -61,7 +70,7 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
             new ConcurrentLinkedQueue<>(); // RemotingCommand, PendingCall
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
     private final AtomicInteger callsInFlight = new AtomicInteger();
-    private final AtomicInteger deferredReplies = new AtomicInteger();
+    private final Map<String, Account> ofUsers = new ConcurrentHashMap<>();
 
     private Object receiverState;
     private boolean handling; // requests, whose answers wait for publishThenAnswer
@@ -90,10 +99,16 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
         this.options = options;
         this.receiver = receiver;
         this.accepted = accepted;
-        this.frameMemory = ioThread.frameMemory();
-        this.received = new ReceivedBytes(ioThread, channel, remoteAddress.getAddress());
+        this.budget = ioThread.budget();
+        this.ofAddress =
+                accepted
+                        ? budget.ofAddress(remoteAddress.getAddress()).newConnection()
+                        : budget.own().newConnection();
+        this.received = new ReceivedBytes(ioThread, channel, ofAddress);
         this.pendingCalls = new PendingCalls(channel.eventLoop(), remoteAddress);
-        this.out = new OutboundBytes(channel, this, ioThread);
+        this.out =
+                new OutboundBytes(
+                        channel, this, ioThread, accepted ? ofAddress : Account.UNLIMITED);
     }
 
     @Override
@@ -120,11 +135,6 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
         return reads;
     }
 
-    /** The memory budget of requests that wait for a thread. */
-    public FrameMemory frameMemory() {
-        return frameMemory;
-    }
-
     /** What the receiver keeps for this connection; null at first. Call on the io thread. */
     public Object receiverState() {
         return receiverState;
@@ -134,9 +144,15 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
         receiverState = state;
     }
 
-    /** Unanswered requests of the peer, counted by the dispatcher. */
-    public AtomicInteger deferredReplies() {
-        return deferredReplies;
+    @Override
+    public Account account(String user) {
+        if (user.isEmpty()) {
+            return ofAddress;
+        }
+        Account known = ofUsers.get(user);
+        return known != null
+                ? known
+                : ofUsers.computeIfAbsent(user, it -> budget.ofUser(it).newConnection());
     }
 
     @Override
@@ -415,7 +431,7 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
 
     /** Stops reading until there is memory for the started frame. */
     private void waitForMemory() {
-        if (!frameMemory.startWaiting()) {
+        if (!ofAddress.tryTake(Holding.STALLED_READS, READ_BYTES)) {
             log.warn(
                     "closing a connection that sends a large frame, others take all memory for these;"
                             + " raise -XX:MaxDirectMemorySize peer={}",
@@ -429,7 +445,7 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
                 .schedule(
                         () -> {
                             waitsForMemory = false;
-                            frameMemory.stopWaiting();
+                            ofAddress.giveBack(Holding.STALLED_READS, READ_BYTES);
                             handleLeftover();
                         },
                         MEMORY_CHECK_MILLIS,

@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.transport;
 
+import io.apogeemq.common.budget.Account;
 import io.apogeemq.remoting.command.RemotingCommand;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -15,6 +16,15 @@ import java.util.concurrent.ScheduledExecutorService;
 public interface Connection {
     /** Address of the peer. */
     InetSocketAddress remoteAddress();
+
+    /**
+     * Pays for what this connection makes the server keep.
+     *
+     * @param user a name that was proven; empty: the peer's address pays
+     */
+    default Account account(String user) {
+        return Account.UNLIMITED;
+    }
 
     /** False once the connection is closing or closed. */
     boolean isOpen();

@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.transport;
 
+import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.remoting.tls.ClientTls;
 import io.apogeemq.remoting.tls.TlsClient;
 import io.apogeemq.remoting.tls.TlsServer;
@@ -52,6 +53,7 @@ public final class EventLoops implements AutoCloseable {
     private final ThreadLocal<IoThreadState> ioThreadState;
     private final Queue<IoThreadState> ioThreadStates = new ConcurrentLinkedQueue<>();
     private final AtomicInteger accepted = new AtomicInteger();
+    private final MemoryBudget budget;
     private final TlsServer tls;
     private final ClientTls clientTls;
     private final Optional<TlsClient> tlsClient;
@@ -68,25 +70,21 @@ public final class EventLoops implements AutoCloseable {
 
     /** The same, for servers with these settings of TLS. */
     public EventLoops(String threadName, int threads, Transport wanted, TlsSettings tls) {
-        // Half of the direct memory; the other half is for answers and reads.
-        this(threadName, threads, wanted, PlatformDependent.maxDirectMemory() / 2, tls);
+        this(threadName, threads, wanted, ofThisProcess(), tls);
     }
 
-    /**
-     * Starts io threads.
-     *
-     * @param frameMemoryBytes budget of incomplete and waiting frames, see {@link FrameMemory}
-     */
-    public EventLoops(String threadName, int threads, Transport wanted, long frameMemoryBytes) {
-        this(threadName, threads, wanted, frameMemoryBytes, TlsSettings.DEFAULT);
+    /** The same, for servers whose peers share this budget. */
+    public EventLoops(String threadName, int threads, Transport wanted, MemoryBudget budget) {
+        this(threadName, threads, wanted, budget, TlsSettings.DEFAULT);
     }
 
     private EventLoops(
             String threadName,
             int threads,
             Transport wanted,
-            long frameMemoryBytes,
+            MemoryBudget budget,
             TlsSettings tlsSettings) {
+        this.budget = budget;
         this.tls = new TlsServer(tlsSettings);
         this.clientTls = tlsSettings.client();
         this.tlsClient =
@@ -100,11 +98,11 @@ public final class EventLoops implements AutoCloseable {
         this.allocator =
                 new PooledByteBufAllocator(
                         true, 1, threads, PAGE_BYTES, CHUNK_ORDER, 256, 64, false);
-        FrameMemory frameMemory = new FrameMemory(frameMemoryBytes);
+
         this.ioThreadState =
                 ThreadLocal.withInitial(
                         () -> {
-                            IoThreadState state = new IoThreadState(allocator, frameMemory);
+                            IoThreadState state = new IoThreadState(allocator, budget);
                             ioThreadStates.add(state);
                             return state;
                         });
@@ -113,6 +111,16 @@ public final class EventLoops implements AutoCloseable {
                 threadName,
                 threads,
                 transport);
+    }
+
+    private static MemoryBudget ofThisProcess() {
+        return new MemoryBudget(
+                Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory());
+    }
+
+    /** What the peers of all servers on these threads may make them keep. */
+    public MemoryBudget budget() {
+        return budget;
     }
 
     /** The transport in use, never {@link Transport#AUTO}. */

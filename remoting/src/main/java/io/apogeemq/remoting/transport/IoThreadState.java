@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.transport;
 
+import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.remoting.command.FrameDecoder;
 import io.apogeemq.remoting.command.FrameEncoder;
 import io.apogeemq.remoting.command.HeaderLayouts;
@@ -26,19 +27,19 @@ final class IoThreadState {
             new FrameDecoder(FrameDecoder.MAX_FRAME_BYTES, new HeaderLayouts());
     private final FrameEncoder encoder = new FrameEncoder();
     private final ByteBufAllocator allocator;
-    private final FrameMemory frameMemory;
+    private final MemoryBudget budget;
     private ByteBuf largeFrame; // null: none; free if nobody else has a reference
     private IovArray iov; // created on first use, with epoll only
     private OutboundBatch spare; // null: in use
 
-    IoThreadState(ByteBufAllocator allocator, FrameMemory frameMemory) {
+    IoThreadState(ByteBufAllocator allocator, MemoryBudget budget) {
         this.allocator = allocator;
-        this.frameMemory = frameMemory;
+        this.budget = budget;
     }
 
     /** The same for all io threads. */
-    FrameMemory frameMemory() {
-        return frameMemory;
+    MemoryBudget budget() {
+        return budget;
     }
 
     /** A decoded request is valid until it is handled; no other frame is decoded meanwhile. */
@@ -90,7 +91,7 @@ final class IoThreadState {
         return largeFrame.clear().retain();
     }
 
-    /** Not while in use: it is larger than what {@link FrameMemory} counts, so there must be only one. */
+    /** Not while in use: it is larger than what the budget counts, so there must be only one. */
     private void releaseWhenFree(ScheduledExecutorService thread) {
         thread.schedule(
                 () -> {

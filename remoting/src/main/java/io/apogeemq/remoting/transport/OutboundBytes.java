@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.transport;
 
+import io.apogeemq.common.budget.Account;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.tls.TlsStarted;
 import io.netty.buffer.ByteBuf;
@@ -39,6 +40,7 @@ final class OutboundBytes {
     private final Channel channel;
     private final ChannelHandler handler;
     private final IoThreadState ioThread;
+    private final UnreadAnswers unread;
     private PacedWrites paced; // null: plaintext
     private OutboundBatch batch; // null: nothing gathered
     private boolean unflushed; // the channel's queue has bytes that were not flushed
@@ -49,7 +51,9 @@ final class OutboundBytes {
     /**
      * @param handler the only handler of the channel's pipeline, unless that has TLS
      */
-    OutboundBytes(Channel channel, ChannelHandler handler, IoThreadState ioThread) {
+    OutboundBytes(
+            Channel channel, ChannelHandler handler, IoThreadState ioThread, Account account) {
+        this.unread = new UnreadAnswers(channel, account);
         this.channel = channel;
         this.handler = handler;
         this.ioThread = ioThread;
@@ -115,6 +119,8 @@ final class OutboundBytes {
         boolean isWhole = false;
         try {
             ioThread.encoder().encodeHead(command, bytes);
+            int sliced = !isCopied && body.isDirect() ? body.readableBytes() : 0;
+            unread.staged(bytes.writerIndex() - start + body.readableBytes() - sliced, sliced);
             if (!body.isReadable()) {
                 body.release(); // copying nothing from Netty's empty buffer is slow
             } else if (isCopied) {
@@ -156,6 +162,7 @@ final class OutboundBytes {
             unflushed = false;
             channel.flush();
         }
+        unread.flushed();
     }
 
     /** Moves the unwritten part of the batch to the channel's queue. */

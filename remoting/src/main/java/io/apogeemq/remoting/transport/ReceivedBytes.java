@@ -1,15 +1,16 @@
 package io.apogeemq.remoting.transport;
 
+import io.apogeemq.common.budget.Account;
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.remoting.command.FrameDecoder;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import java.net.InetAddress;
 
 /**
  * Received bytes that are not yet handled, split into frames. Frames are decoded in the read
- * buffer; only an incomplete frame at its end is copied, into a buffer of its own, once {@link
- * FrameMemory} has room. If much of it is missing, that is read straight into this buffer.
+ * buffer; only an incomplete frame at its end is copied, into a buffer of its own, once the
+ * peer's account has room. If much of it is missing, that is read straight into this buffer.
  *
  * <p>Detached frames point into their buffer, so a buffer is neither modified nor grown after a
  * frame was decoded from it, until they are released.
@@ -24,8 +25,7 @@ final class ReceivedBytes {
     private final IoThreadState ioThread;
     private final FrameDecoder decoder;
     private final Channel channel;
-    private final FrameMemory memory;
-    private final InetAddress peer;
+    private final Account account;
 
     /** The incomplete frame of an earlier read, in its own buffer; null: none. */
     private ByteBuf incomplete;
@@ -40,12 +40,11 @@ final class ReceivedBytes {
     private boolean lacksMemory;
     private boolean isEncrypted;
 
-    ReceivedBytes(IoThreadState ioThread, Channel channel, InetAddress peer) {
+    ReceivedBytes(IoThreadState ioThread, Channel channel, Account account) {
         this.ioThread = ioThread;
         this.decoder = ioThread.decoder();
         this.channel = channel;
-        this.memory = ioThread.frameMemory();
-        this.peer = peer;
+        this.account = account;
     }
 
     /** The socket has TLS records, which must not be read into a frame. */
@@ -126,7 +125,7 @@ final class ReceivedBytes {
 
     private boolean takeMemory(int frameBytes) {
         int more = frameBytes - takenBytes;
-        if (more > 0 && !memory.take(peer, more)) {
+        if (more > 0 && !account.tryTake(Holding.FRAMES, more)) {
             lacksMemory = true;
             return false;
         }
@@ -136,7 +135,7 @@ final class ReceivedBytes {
 
     private void giveMemoryBack() {
         if (takenBytes > 0) {
-            memory.giveBack(peer, takenBytes);
+            account.giveBack(Holding.FRAMES, takenBytes);
             takenBytes = 0;
         }
     }

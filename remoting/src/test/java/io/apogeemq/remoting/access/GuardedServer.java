@@ -28,7 +28,6 @@ import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.ConnectionLimit;
 import io.apogeemq.remoting.server.ConnectionListener;
-import io.apogeemq.remoting.server.InFlightLimits;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.Reply;
@@ -89,7 +88,6 @@ final class GuardedServer implements AutoCloseable {
                         "127.0.0.1",
                         List.of(0),
                         ConnectionLimit.ofThisProcess(),
-                        InFlightLimits.DEFAULT,
                         ConnectionOptions.DEFAULT);
         server = new RemotingServer(config, loops, table, ConnectionListener.NONE);
         server.start();

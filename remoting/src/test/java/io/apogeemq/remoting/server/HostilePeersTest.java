@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.budget.Holding;
+import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -47,7 +49,11 @@ class HostilePeersTest {
     private static final int FRAME_MEMORY_BYTES = 16 * 1024 * 1024;
 
     private final EventLoops loops =
-            new EventLoops("test-io", 2, EventLoops.Transport.AUTO, FRAME_MEMORY_BYTES);
+            new EventLoops(
+                    "test-io",
+                    2,
+                    EventLoops.Transport.AUTO,
+                    new MemoryBudget(64 << 20, 2L * FRAME_MEMORY_BYTES));
     private final Queue<Runnable> queued = new ConcurrentLinkedQueue<>();
     private int executed; // of the queued
     private final AtomicInteger bigAnswers = new AtomicInteger();
@@ -80,7 +86,6 @@ class HostilePeersTest {
                         "127.0.0.1",
                         List.of(0),
                         20,
-                        new InFlightLimits(10, 100),
                         new ConnectionOptions(Duration.ofSeconds(2), 1000, 1024 * 1024));
         server = new RemotingServer(config, loops, processors, ConnectionListener.NONE);
         server.start();
@@ -290,7 +295,25 @@ class HostilePeersTest {
     }
 
     @Test
+    void closesConnectionsWhoseUnreadAnswersExceedTheShareOfTheirAddress() throws Exception {
+        loops.budget().setLimit(Holding.ANSWERS, BIG_BYTES);
+        try (Socket socket = connect()) {
+            for (int i = 0; i < 500; i++) {
+                socket.getOutputStream().write(frame(BIG, i));
+            }
+            await().until(
+                            () ->
+                                    loops.budget().refusals().keySet().stream()
+                                            .anyMatch(it -> it.holding() == Holding.ANSWERS));
+            await().until(() -> server.connections() == 0);
+        }
+        assertEquals(0, loops.budget().all().bytes(Holding.ANSWERS));
+        assertStillServes();
+    }
+
+    @Test
     void answersBusyToAPeerWithTooManyRequestsInFlight() throws Exception {
+        loops.budget().setLimit(Holding.REQUESTS, 2 * 10 * 256);
         try (Socket socket = connect()) {
             for (int i = 0; i < 11; i++) {
                 socket.getOutputStream().write(frame(NEVER, i));
@@ -299,7 +322,11 @@ class HostilePeersTest {
 
             assertEquals(10, refusal.opaque());
             assertEquals(ResponseCode.SYSTEM_BUSY, refusal.code());
-            assertTrue(refusal.remark().startsWith("[OVERLOAD]"), refusal.remark());
+            assertTrue(
+                    refusal.remark()
+                            .startsWith(
+                                    "[OVERLOAD]system busy: this connection of address 127.0.0.1"),
+                    refusal.remark());
             assertStillServes();
         }
     }

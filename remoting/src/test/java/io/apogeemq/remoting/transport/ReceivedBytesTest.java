@@ -3,6 +3,7 @@ package io.apogeemq.remoting.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.remoting.command.FrameEncoder;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.netty.buffer.ByteBuf;
@@ -23,7 +24,8 @@ class ReceivedBytesTest {
     private static final int READ_BYTES = 64 * 1024;
 
     private final PooledByteBufAllocator allocator = new PooledByteBufAllocator(true);
-    private final IoThreadState ioThread = new IoThreadState(allocator, new FrameMemory(64 << 20));
+    private final IoThreadState ioThread =
+            new IoThreadState(allocator, new MemoryBudget(128 << 20, 128 << 20));
     private final List<RemotingCommand> kept = new ArrayList<>();
     private int handled;
     private boolean keeps;
@@ -58,7 +60,7 @@ class ReceivedBytesTest {
                 .addLast(
                         new ChannelConnection(
                                 channel,
-                                InetSocketAddress.createUnresolved("peer", 1),
+                                new InetSocketAddress("127.0.0.1", 1),
                                 ConnectionOptions.DEFAULT,
                                 new Receiver(channel),
                                 ioThread,

@@ -3,6 +3,7 @@ package io.apogeemq.remoting.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.remoting.command.FrameDecoder;
 import io.apogeemq.remoting.command.HeaderLayouts;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -61,10 +62,10 @@ class ScarceMemoryTest {
         ChannelConnection added =
                 new ChannelConnection(
                         channel,
-                        InetSocketAddress.createUnresolved("peer", 1),
+                        new InetSocketAddress("127.0.0.1", 1),
                         ConnectionOptions.DEFAULT,
                         new IdleReceiver(),
-                        new IoThreadState(allocator, new FrameMemory(64 * 1024 * 1024)),
+                        new IoThreadState(allocator, new MemoryBudget(128 << 20, 128 << 20)),
                         true);
         channel.pipeline().addLast(added);
         return added;

@@ -11,6 +11,11 @@ public interface EntryFilter {
 
     boolean accepts(long tagsCode);
 
+    /** The heap that keeping this filter may take; 0 for a small one. */
+    default long ownBytes() {
+        return 0;
+    }
+
     /** Whether there is a second step, for which each record has to be read. */
     default boolean readsProperties() {
         return false;

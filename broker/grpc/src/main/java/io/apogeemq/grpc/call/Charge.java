@@ -1,23 +1,22 @@
 package io.apogeemq.grpc.call;
 
 import apache.rocketmq.v2.Code;
+import io.apogeemq.common.budget.Account;
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.grpc.status.Refusal;
 
-/**
- * The memory that one call or client takes from its connection's share. It is reserved as a whole, so a
- * large one is refused while small ones still find room.
- */
+/** The memory that one call or client takes from its connection's account, in steps. */
 public final class Charge {
     /** The objects of a call or client, with room for a small message. */
     private static final int BASE_BYTES = 4096;
 
-    private final Peer peer;
+    private final Account account;
     private long used;
-    private int reserved;
+    private long reserved;
     private boolean isReleased;
 
     Charge(Peer peer) {
-        this.peer = peer;
+        this.account = peer.account();
     }
 
     /** @throws Refusal if there is no room; nothing was added then */
@@ -27,24 +26,18 @@ public final class Charge {
         }
         long wanted = BASE_BYTES * (1 + (used + bytes) / BASE_BYTES);
         if (wanted > reserved) {
-            int before = reserved;
-            reserve(0);
-            if (!reserve(wanted)) {
-                reserve(before);
-                throw new Refusal(
-                        Code.TOO_MANY_REQUESTS,
-                        "the calls of this connection or address take too much of the broker's"
-                                + " memory: make fewer at once, or raise its -Xmx");
+            var refusal = account.refusalOrNull(Holding.GRPC_CALLS, wanted - reserved);
+            if (refusal != null) {
+                throw new Refusal(Code.TOO_MANY_REQUESTS, refusal.text());
             }
+            reserve(wanted);
         }
         used += bytes;
     }
 
     public void remove(long bytes) {
         used = Math.max(0, used - bytes);
-        int kept = (int) Math.min(reserved, BASE_BYTES * (1 + used / BASE_BYTES));
-        peer.giveBack(reserved - kept);
-        reserved = kept;
+        reserve(Math.min(reserved, BASE_BYTES * (1 + used / BASE_BYTES)));
     }
 
     long bytes() {
@@ -56,9 +49,8 @@ public final class Charge {
         reserve(0);
     }
 
-    private boolean reserve(long bytes) {
-        peer.giveBack(reserved);
-        reserved = bytes > 0 && peer.take(bytes) ? (int) bytes : 0;
-        return reserved == bytes;
+    private void reserve(long bytes) {
+        account.add(Holding.GRPC_CALLS, bytes - reserved);
+        reserved = bytes;
     }
 }

@@ -1,6 +1,8 @@
 package io.apogeemq.grpc.call;
 
 import apache.rocketmq.v2.Code;
+import io.apogeemq.common.budget.Account;
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.grpc.cluster.Cluster;
 import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.remoting.protocol.Forwarded;
@@ -29,17 +31,18 @@ final class Peer {
 
     private final Channel channel;
     private final Peers shared;
-    private final InetAddress address;
+    private final Account account; // by address: only a master can tell whether a user is genuine
     private final Identities identities;
     private final Map<Key, Client> clients = new HashMap<>();
     private CompletableFuture<?> lastWork = CompletableFuture.completedFuture(null);
-    private volatile long takenBytes; // written by: its io thread
+
     private long unwantedBytes;
 
     Peer(Channel channel, Peers shared) {
         this.channel = channel;
         this.shared = shared;
-        this.address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        this.account = shared.budget.ofAddress(address).newConnection();
         this.identities = new Identities(address);
     }
 
@@ -120,21 +123,8 @@ final class Peer {
                 ioThread());
     }
 
-    boolean take(long bytes) {
-        long after = takenBytes + bytes;
-        if (after > shared.maxBytesOfOne || !shared.memory.take(address, (int) bytes)) {
-            return false;
-        }
-        takenBytes = after;
-        return true;
-    }
-
-    void giveBack(int bytes) {
-        if (bytes > 0) {
-            long after = takenBytes - bytes;
-            takenBytes = after;
-            shared.memory.giveBack(address, bytes);
-        }
+    Account account() {
+        return account;
     }
 
     void countRefused(Code code) {
@@ -142,7 +132,7 @@ final class Peer {
     }
 
     long bytesInUse() {
-        return takenBytes;
+        return account.bytes(Holding.GRPC_CALLS);
     }
 
     /** gRPC buffers these until it has sent the answer, which a client can put off for ever. */

@@ -1,10 +1,10 @@
 package io.apogeemq.grpc.call;
 
 import apache.rocketmq.v2.Code;
+import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.grpc.cluster.BrokerConnections;
 import io.apogeemq.grpc.cluster.Cluster;
-import io.apogeemq.remoting.transport.FrameMemory;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.ServerTransportFilter;
@@ -35,21 +35,19 @@ public final class Peers {
     final Cluster cluster;
     final Connector connector;
     final Workers workers;
-    final FrameMemory memory;
-    final long maxBytesOfOne;
+    final MemoryBudget budget;
     private final ConcurrentMap<Ends, Peer> open = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, Long> refusedCalls = new ConcurrentHashMap<>(); // by code
 
     /**
      * @param workers for work that is too long for an io thread
-     * @param memoryBytes for all calls together; one address gets half of it, one connection a third
+     *
      */
-    public Peers(Cluster cluster, Connector connector, Workers workers, long memoryBytes) {
+    public Peers(Cluster cluster, Connector connector, Workers workers, MemoryBudget budget) {
         this.cluster = cluster;
         this.connector = connector;
         this.workers = workers;
-        this.memory = new FrameMemory(memoryBytes);
-        this.maxBytesOfOne = Math.min(Integer.MAX_VALUE, memoryBytes / 3);
+        this.budget = budget;
     }
 
     /** Adds an accepted channel, before gRPC gets it. */

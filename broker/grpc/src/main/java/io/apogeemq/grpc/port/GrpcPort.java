@@ -13,7 +13,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,8 +31,7 @@ public final class GrpcPort implements AutoCloseable {
     private final EventLoops loops;
     private final Channel listening;
     private final int maxOfProcess = ConnectionLimit.ofThisProcess();
-    private final long maxOwn = Runtime.getRuntime().maxMemory() / 2 / CONNECTION_BYTES;
-    private final AtomicInteger own = new AtomicInteger();
+
     private final LogThrottle rejections = new LogThrottle(Duration.ofMinutes(1), Clock.SYSTEM);
     private volatile Consumer<Channel> receiver; // null until connections are accepted
 
@@ -71,9 +69,8 @@ public final class GrpcPort implements AutoCloseable {
     }
 
     private boolean admit(Channel accepted) {
-        boolean hasRoom = own.incrementAndGet() <= maxOwn;
-        hasRoom &= loops.accepted().incrementAndGet() <= maxOfProcess;
-        if (hasRoom && accepted.remoteAddress() != null) { // else the peer has gone already
+        boolean hasRoom = loops.accepted().incrementAndGet() <= maxOfProcess;
+        if (hasRoom && ConnectionLimit.charge(loops.budget(), accepted, CONNECTION_BYTES)) {
             accepted.closeFuture().addListener(closed -> countClosed());
             return true;
         }
@@ -84,14 +81,14 @@ public final class GrpcPort implements AutoCloseable {
                     "connection limit reached, rejecting gRPC connections; raise -Xmx and ulimit -n for more"
                             + " peer={} limit={} suppressed={}",
                     accepted.remoteAddress(),
-                    Math.min(maxOwn, maxOfProcess),
+                    maxOfProcess,
                     suppressed);
         }
         return false;
     }
 
     private void countClosed() {
-        own.decrementAndGet();
+
         loops.accepted().decrementAndGet();
     }
 

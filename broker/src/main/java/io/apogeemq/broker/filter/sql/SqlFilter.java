@@ -15,7 +15,10 @@ public final class SqlFilter implements EntryFilter {
     private final Condition condition;
     private final byte[][] names;
 
-    private SqlFilter(Condition condition, byte[][] names) {
+    private final int length;
+
+    private SqlFilter(Condition condition, byte[][] names, int length) {
+        this.length = length;
         this.condition = condition;
         this.names = names;
     }
@@ -31,13 +34,18 @@ public final class SqlFilter implements EntryFilter {
                     MAX_LENGTH, "the expression is longer than " + MAX_LENGTH + " characters");
         }
         Parser parser = new Parser(expression);
-        return new SqlFilter(parser.parse(), parser.names());
+        return new SqlFilter(parser.parse(), parser.names(), expression.length());
     }
 
     /** Accepts every tag; the properties decide. */
     @Override
     public boolean accepts(long tagsCode) {
         return true;
+    }
+
+    @Override
+    public long ownBytes() {
+        return length < 256 ? 0 : 12L * length;
     }
 
     @Override

@@ -36,7 +36,6 @@ import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.server.ConnectionLimit;
 import io.apogeemq.remoting.server.ConnectionListener;
-import io.apogeemq.remoting.server.InFlightLimits;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.server.TestPorts;
@@ -170,7 +169,6 @@ public final class BrokerGroup implements AutoCloseable {
                                             "127.0.0.1",
                                             List.of(port),
                                             ConnectionLimit.ofThisProcess(),
-                                            InFlightLimits.DEFAULT,
                                             ConnectionOptions.DEFAULT),
                                     new RaftConfig(
                                             "controllers",

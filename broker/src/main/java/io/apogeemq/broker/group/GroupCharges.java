@@ -1,0 +1,124 @@
+package io.apogeemq.broker.group;
+
+import io.apogeemq.common.budget.Account;
+import io.apogeemq.common.budget.Holding;
+import io.apogeemq.common.budget.Ledger;
+import io.apogeemq.common.budget.MemoryBudget;
+import io.apogeemq.common.group.GroupRetryPolicy;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.server.Reply;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+
+/**
+ * Charges users for the groups that they create, and for each topic that they begin to consume. A group
+ * that has offsets in a topic is never refused there.
+ *
+ * <p>Threads: safe for any thread. Errors: {@code MqException} (busy) if the user has no room.
+ */
+public final class GroupCharges {
+    /** With its retry topic. */
+    public static final int GROUP_BYTES = 1024;
+
+    public static final int OFFSET_BYTES = 128;
+
+    /** The counters of one group in one topic. */
+    public static final int COUNTERS_BYTES = 2048;
+
+    private static final int POPPED_TOPIC_BYTES = 1024;
+    private static final int POPPED_QUEUE_BYTES = 320;
+    private static final int PAUSE_BYTES = 512;
+
+    /** @param topic empty: the group itself */
+    private record Row(String group, String topic) {}
+
+    private final Ledger<Row> ledger = new Ledger<>(Holding.GROUPS);
+    private volatile BiPredicate<String, String> hasOffsets = (group, topic) -> false;
+
+    /** Tells whether a group has offsets in a topic. */
+    public void neverRefuse(BiPredicate<String, String> consumers) {
+        hasOffsets = consumers;
+    }
+
+    void creating(String group, Account payer) {
+        long price = payer.priceOfOneIn(GroupConfigs.MAX_GROUPS, Holding.GROUPS);
+        ledger.charge(new Row(group, ""), payer, Math.max(GROUP_BYTES, price), true);
+    }
+
+    /** For a request of an administrator. Super users have no limit. */
+    void saving(SubscriptionGroupConfig group, Reply reply) {
+        if (!reply.rights().isSuperUser()) {
+            creating(group.groupName(), reply.account());
+            ledger.charge(new Row(group.groupName(), ""), reply.account(), bytes(group), true);
+        }
+    }
+
+    /** The topic of a pause need not exist. */
+    public void pausing(String group, Reply reply) {
+        if (!reply.rights().isSuperUser()) {
+            Row row = new Row(group, "");
+            ledger.charge(
+                    row,
+                    reply.account(),
+                    Math.max(GROUP_BYTES, ledger.paid(row)) + PAUSE_BYTES,
+                    true);
+        }
+    }
+
+    /** The heap of a group's settings. */
+    public static long bytes(SubscriptionGroupConfig group) {
+        long bytes = GROUP_BYTES;
+        for (var attribute : group.attributes().entrySet()) {
+            bytes += 128 + 2L * (attribute.getKey().length() + attribute.getValue().length());
+        }
+        boolean hasOwnDelays = !group.groupRetryPolicy().equals(GroupRetryPolicy.DEFAULT);
+        return hasOwnDelays && group.groupRetryPolicy() instanceof GroupRetryPolicy.Customized own
+                ? bytes + 24L * own.nextMillis().size()
+                : bytes;
+    }
+
+    /** Hot: one lookup. */
+    public void pulling(String group, TopicConfig topic, Reply reply) {
+        consuming(group, topic, reply, 0, 0);
+    }
+
+    /** Hot: one lookup. */
+    public void popping(String group, TopicConfig topic, Reply reply) {
+        consuming(group, topic, reply, POPPED_TOPIC_BYTES, POPPED_QUEUE_BYTES);
+    }
+
+    private void consuming(
+            String group, TopicConfig topic, Reply reply, int more, int moreOfQueue) {
+        String name = topic.topicName();
+        long queues = Math.max(topic.readQueueNums(), topic.writeQueueNums());
+        // Every group pulls its retry topic, and few get anything from it.
+        long bytes =
+                (TopicName.isRetry(name) ? COUNTERS_BYTES / 4 : COUNTERS_BYTES)
+                        + more
+                        + queues * (OFFSET_BYTES + moreOfQueue);
+        Row row = new Row(group, name);
+        long paid = ledger.paid(row);
+        if (paid < bytes) {
+            ledger.charge(row, reply.account(), bytes, paid > 0 || !hasOffsets.test(group, name));
+        }
+    }
+
+    /** See {@link Ledger#settle}. */
+    public void settle(
+            MemoryBudget budget,
+            Predicate<String> isGroup,
+            Predicate<String> isTopic,
+            long bytesOfAll) {
+        ledger.forget(
+                row ->
+                        !isGroup.test(row.group)
+                                || (!row.topic.isEmpty() && !isTopic.test(row.topic)));
+        ledger.settle(budget, bytesOfAll);
+    }
+
+    public void close() {
+        ledger.close();
+    }
+}
