@@ -89,7 +89,7 @@ final class StoreParts {
                 WriteGate gate = new WriteGate();
                 DiskSpaceGuard guard = new DiskSpaceGuard(files, layout, gate);
                 StoreFiles reserved = new ReservedFiles(files, guard);
-                StoreOpener.Opened opened = new StoreOpener(config, reserved, layout, clock).open();
+                var opened = new StoreOpener(toOpen(config), reserved, layout, clock).open();
                 StoreParts store =
                         new StoreParts(
                                 config, reserved, lock, opened, listener, clock, loops, gate,
@@ -105,6 +105,18 @@ final class StoreParts {
             throw new StoreException(
                     "store '" + config.rootDir() + "' can't be opened: " + e.getMessage(), e);
         }
+    }
+
+    private static StoreOpener.Config toOpen(StoreConfig config) {
+        return new StoreOpener.Config(
+                config.commitLogFileBytes(),
+                config.consumeQueueFileBytes(),
+                config.openQueueFiles(),
+                config.preallocateBytes(),
+                config.maxMessageBytes(),
+                config.appendPropertyCrc(),
+                config.delayLevels(),
+                config.index());
     }
 
     private StoreParts(

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.concurrent.ManualClock;
+import io.apogeemq.store.closed.ClosedStore;
 import io.apogeemq.store.crash.ManualLoops;
 import io.apogeemq.store.crash.SimulatedDisk;
 import io.apogeemq.store.dispatch.ArrivalListener;
 import io.apogeemq.store.file.ForwardingFiles;
 import io.apogeemq.store.file.StoreFiles;
-import io.apogeemq.store.recovery.ClosedStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;

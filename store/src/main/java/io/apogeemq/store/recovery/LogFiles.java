@@ -1,6 +1,5 @@
 package io.apogeemq.store.recovery;
 
-import io.apogeemq.store.StoreException;
 import io.apogeemq.store.commitlog.RecordProbe;
 import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.file.MappedFile;
@@ -143,8 +142,8 @@ final class LogFiles {
         }
     }
 
-    private StoreException otherSize(long actual) {
-        return new StoreException(
+    private IOException otherSize(long actual) {
+        return new IOException(
                 "the log files in '"
                         + directory
                         + "' have '"

@@ -1,8 +1,6 @@
 package io.apogeemq.store.recovery;
 
 import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.store.StoreConfig;
-import io.apogeemq.store.StoreException;
 import io.apogeemq.store.checkpoint.AbortMarker;
 import io.apogeemq.store.checkpoint.QueueRegistry;
 import io.apogeemq.store.checkpoint.StoreCheckpoint;
@@ -22,6 +20,7 @@ import io.apogeemq.store.file.Misplaced;
 import io.apogeemq.store.file.PageCacheId;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
+import io.apogeemq.store.index.IndexConfig;
 import io.apogeemq.store.index.MessageIndex;
 import io.apogeemq.store.queue.ConsumeQueueTable;
 import io.apogeemq.store.queue.DeletedTopics;
@@ -29,6 +28,7 @@ import io.apogeemq.store.queue.PeerBatchQueues;
 import io.apogeemq.store.queue.QueueTableConfig;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -71,10 +71,21 @@ public final class StoreOpener {
     /** Maximum number of index entries relinked before the store opens: about 30 ms. */
     private static final int RELINKED_AT_OPEN = 1_000_000;
 
-    private final StoreConfig config;
+    private final Config config;
     private final StoreFiles files;
     private final StoreLayout layout;
     private final Clock clock;
+
+    /** The settings of the store that opening needs. */
+    public record Config(
+            int commitLogFileBytes,
+            int consumeQueueFileBytes,
+            int openQueueFiles,
+            int preallocateBytes,
+            int maxMessageBytes,
+            boolean appendPropertyCrc,
+            List<Duration> delayLevels,
+            IndexConfig index) {}
 
     /**
      * A store that is ready to be started.
@@ -183,7 +194,7 @@ public final class StoreOpener {
     /** Result of the replay. */
     private record Replayed(long end, long records) {}
 
-    public StoreOpener(StoreConfig config, StoreFiles files, StoreLayout layout, Clock clock) {
+    public StoreOpener(Config config, StoreFiles files, StoreLayout layout, Clock clock) {
         this.config = config;
         this.files = files;
         this.layout = layout;
@@ -310,7 +321,7 @@ public final class StoreOpener {
             throws IOException {
         long before = Math.max(found.flushedOffset(), registered.asOfPhysicalOffset());
         if (before > 0 && LogFiles.segmentsOf(files, layout.commitLogDir()).isEmpty()) {
-            throw new StoreException(
+            throw new IOException(
                     "the log directory '"
                             + layout.commitLogDir()
                             + "' is empty, but the store had messages up to offset '"

@@ -1,6 +1,7 @@
 package io.apogeemq.store.replica;
 
-import io.apogeemq.store.StoreException;
+import io.apogeemq.common.error.ErrorCategory;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.store.append.WriteGate;
 import io.apogeemq.store.commitlog.CommitLog;
 import io.apogeemq.store.commitlog.DamagedLog;
@@ -82,7 +83,7 @@ public final class ReplicaLog {
      * @return end of the whole, verified records
      * @throws DamagedLog if a record arrived damaged: fetch the log again from {@link #restart} on
      * @throws IOException if the disk is full: call again with the same buffer when there is space
-     * @throws StoreException if this store leads
+     * @throws MqException if this store leads
      */
     public long append(ByteBuffer bytes) throws IOException {
         // An interrupt during the write would close the channel for all threads.
@@ -90,7 +91,8 @@ public final class ReplicaLog {
         lock.lock();
         try {
             if (!gate.isFollowing() || !gate.isSound()) {
-                throw new StoreException(
+                throw new MqException(
+                        ErrorCategory.FAULT,
                         "the store takes no bytes of a master: "
                                 + gate.closed().map(WriteGate.Closed::detail).orElse("it leads"));
             }

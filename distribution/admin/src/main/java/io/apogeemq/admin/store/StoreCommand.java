@@ -1,9 +1,9 @@
 package io.apogeemq.admin.store;
 
 import io.apogeemq.admin.Arguments;
+import io.apogeemq.store.closed.ForeignFormats;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
-import io.apogeemq.store.recovery.ForeignFormats;
 import io.apogeemq.store.verify.ReadOnlyFiles;
 import java.io.IOException;
 import java.io.PrintStream;

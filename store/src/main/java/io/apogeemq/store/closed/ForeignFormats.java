@@ -1,4 +1,4 @@
-package io.apogeemq.store.recovery;
+package io.apogeemq.store.closed;
 
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.store.StoreException;

@@ -1,4 +1,4 @@
-package io.apogeemq.store.recovery;
+package io.apogeemq.store.closed;
 
 import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.store.StoreConfig;

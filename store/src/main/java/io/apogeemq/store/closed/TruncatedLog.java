@@ -1,4 +1,4 @@
-package io.apogeemq.store.recovery;
+package io.apogeemq.store.closed;
 
 import io.apogeemq.store.commitlog.LogFile;
 import io.apogeemq.store.commitlog.LogWalk;
