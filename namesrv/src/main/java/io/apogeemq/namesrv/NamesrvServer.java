@@ -24,10 +24,10 @@ import io.apogeemq.namesrv.route.RouteAdminProcessor;
 import io.apogeemq.namesrv.route.RouteProcessor;
 import io.apogeemq.namesrv.route.RouteTable;
 import io.apogeemq.namesrv.route.TopicListProcessor;
-import io.apogeemq.remoting.access.AccessRequests;
 import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.server.AccessRequests;
 import io.apogeemq.remoting.server.ExporterKeys;
 import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.server.PortUnavailable;
@@ -111,12 +111,12 @@ public final class NamesrvServer implements AutoCloseable {
                 part(
                         "guard",
                         () ->
-                                new Guard(
-                                        config.access(),
-                                        live::isAccessLogOnly,
-                                        "namesrv",
-                                        "",
-                                        Machine.of(loops, clock)),
+                                Machine.of(loops, clock)
+                                        .guard(
+                                                config.access(),
+                                                live::isAccessLogOnly,
+                                                "namesrv",
+                                                ""),
                         Guard::close);
         KvConfigs kv = part("kv-configs", this::openKvConfigs, none -> {});
         RegistryThread registry = part("registry", RegistryThread::new, RegistryThread::close);

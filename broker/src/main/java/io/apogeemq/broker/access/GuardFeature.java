@@ -7,7 +7,7 @@ import static io.apogeemq.remoting.code.RequestCode.GET_ACCESS_STATE;
 import static io.apogeemq.remoting.code.RequestCode.WHO_AM_I;
 
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.remoting.access.AccessRequests;
+import io.apogeemq.remoting.server.AccessRequests;
 
 /** Tells tools what the broker is open to, and who it takes them for. */
 public final class GuardFeature {

@@ -100,12 +100,11 @@ public final class FeatureHost implements AutoCloseable {
         this.coldRead = machine.workers("cold-read", COLD_READ_THREADS, QUEUED_WORK);
         this.client = machine.client();
         this.guard =
-                new Guard(
+                machine.guard(
                         AccessConfig.of(live.values()),
                         live::isAccessLogOnly,
                         identity.brokerName() + "@" + identity.address(),
-                        identity.clusterName(),
-                        machine);
+                        identity.clusterName());
         this.requests =
                 ProcessorTable.guardedBy(guard).limitingParsing(RequestCode::carriesMessages);
         onStop("audit log", guard);

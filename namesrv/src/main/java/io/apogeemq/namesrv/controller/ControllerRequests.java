@@ -24,9 +24,9 @@ import static io.apogeemq.remoting.code.RequestCode.UPDATE_CONTROLLER_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.WHO_AM_I;
 
 import io.apogeemq.namesrv.controller.raft.Consensus;
-import io.apogeemq.remoting.access.AccessRequests;
 import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.server.AccessRequests;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestTimes;

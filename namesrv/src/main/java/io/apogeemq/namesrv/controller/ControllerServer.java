@@ -7,11 +7,11 @@ import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.namesrv.controller.raft.Consensus;
 import io.apogeemq.namesrv.controller.raft.RaftNode;
-import io.apogeemq.remoting.access.AccessRequests;
 import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.server.AccessRequests;
 import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.server.PortUnavailable;
 import io.apogeemq.remoting.server.RequestProcessor;
@@ -105,12 +105,11 @@ public final class ControllerServer implements AutoCloseable {
     private void startParts() {
         guard =
                 part(
-                        new Guard(
+                        machine.guard(
                                 config.access(),
                                 config.isLogOnly(),
                                 "controller " + config.raft().selfId(),
-                                "",
-                                machine));
+                                ""));
         Caller client = part(machine.client());
         Workers raftCalls = part(machine.workers("raft", RAFT_THREADS, MAX_QUEUED));
         Consensus raft = part(consensus.apply(client));

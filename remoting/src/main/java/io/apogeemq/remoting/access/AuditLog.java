@@ -10,7 +10,6 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
-import io.apogeemq.remoting.machine.Machine;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
@@ -20,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,10 +71,10 @@ public final class AuditLog {
     private final AtomicLong repeats = new AtomicLong(); // since the last line of a refusal
     private final AtomicLong dropped = new AtomicLong();
 
-    AuditLog(String server, boolean isEnabled, Machine machine) {
+    AuditLog(String server, boolean isEnabled, Clock clock, IntFunction<Workers> thread) {
         this.server = server;
-        this.clock = machine.clock();
-        this.writer = isEnabled ? machine.workers("audit", 1, MAX_QUEUED) : null;
+        this.clock = clock;
+        this.writer = isEnabled ? thread.apply(MAX_QUEUED) : null;
         this.recent = new RecentRefusals(clock);
         this.warnings = new LogThrottle(WARNING_INTERVAL, clock);
     }

@@ -6,18 +6,23 @@ import io.apogeemq.common.access.IpAddress;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.User;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.remoting.access.PasswordTurns.Lane;
 import io.apogeemq.remoting.access.Permission.Kind;
 import io.apogeemq.remoting.access.Sender.Proof;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.Forwarded;
+import io.apogeemq.remoting.protocol.guard.AccessMode;
+import io.apogeemq.remoting.protocol.guard.AccessState;
+import io.apogeemq.remoting.protocol.guard.Identity;
 import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.remoting.tls.TlsMode;
 import io.apogeemq.remoting.tls.TlsServer;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
@@ -85,21 +91,24 @@ public final class Guard implements AutoCloseable {
      * @param isLogOnly the current value of that setting
      * @param server its name in the audit log
      * @param cluster its name in rules
+     * @param auditThread makes a thread with a queue of the given capacity
      */
     public Guard(
             AccessConfig config,
             BooleanSupplier isLogOnly,
             String server,
             String cluster,
-            Machine machine) {
+            Clock clock,
+            Optional<TlsServer> tls,
+            IntFunction<Workers> auditThread) {
         this.config = config;
         this.isLogOnly = isLogOnly;
         this.cluster = cluster;
-        this.clock = machine.clock();
-        this.tls = machine.tls();
+        this.clock = clock;
+        this.tls = tls;
         this.authenticator = new Authenticator(config);
         this.turns = new PasswordTurns(PAUSE_AFTER_WRONG, LANES_PER_ADDRESS, clock);
-        this.audit = new AuditLog(server, config.audits(), machine);
+        this.audit = new AuditLog(server, config.audits(), clock, auditThread);
         this.admins = new AdminAddresses(config.adminAddresses());
         this.unsignedCodes = sorted(config.unsignedCodes());
         this.unruledCodes = sorted(config.unruledCodes());
@@ -343,7 +352,47 @@ public final class Guard implements AutoCloseable {
         return new RequestRefused(ResponseCode.NO_PERMISSION, NOT_AUTHORIZED + why);
     }
 
-    // ---- for Rights and AccessRequests
+    /** What the server tells about its access control. It may read the files of a certificate. */
+    public AccessState state(String bindAddress) {
+        return new AccessState(
+                mode(),
+                config.authorizes(),
+                bindAddress,
+                config.adminAddresses().patterns(),
+                config.trustedServerAddresses().patterns(),
+                rules().whiteAddresses().patterns(),
+                config.innerCredentials().isPresent(),
+                config.audits(),
+                rulesProblem.get(),
+                refusals(),
+                tls.filter(it -> it.mode() == TlsMode.ENFORCING).isPresent(),
+                tls.flatMap(TlsServer::certificateExpiry).map(Instant::toEpochMilli).orElse(0L),
+                config.summary(isLogOnly()));
+    }
+
+    /** As whom the sender of an admitted request is known. */
+    public Identity identity(Rights rights, InetAddress peer) {
+        AccessRules now = rules.get();
+        Sender sender = rights.sender();
+        boolean isVerified = sender.secret() != null;
+        boolean isSuper =
+                sender.proof() == Proof.SERVER
+                        || now.user(sender.name()).filter(User::isSuper).isPresent();
+        return new Identity(
+                mode(),
+                isVerified ? sender.name() : "",
+                isVerified && isSuper,
+                config.isEnabled() && now.whiteAddresses().contains(IpAddress.of(peer)));
+    }
+
+    private AccessMode mode() {
+        if (!config.isEnabled()) {
+            return AccessMode.OFF;
+        }
+        return isLogOnly() ? AccessMode.LOG_ONLY : AccessMode.ENFORCING;
+    }
+
+    // ---- for Rights
 
     /**
      * Refuses a sender who lacks a right, or only logs that.
@@ -365,14 +414,6 @@ public final class Guard implements AutoCloseable {
     /** Whether such a refusal has not been logged lately. If it has, this one is counted. */
     boolean isNews(Sender sender, int code, int subject) {
         return audit.isNews(sender.name(), sender.address(), code, subject);
-    }
-
-    Optional<TlsServer> tls() {
-        return tls;
-    }
-
-    String rulesProblem() {
-        return rulesProblem.get();
     }
 
     boolean authorizes(int code) {

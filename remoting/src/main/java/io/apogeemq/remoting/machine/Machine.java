@@ -5,6 +5,8 @@ import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.common.concurrent.Workers;
+import io.apogeemq.remoting.access.AccessConfig;
+import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
@@ -17,6 +19,7 @@ import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
 
 /**
  * What a server gets from the machine that it runs on: time, threads and the network. The simulation
@@ -52,6 +55,19 @@ public interface Machine extends Loops {
 
     /** A pool of threads with a bounded queue. */
     Workers workers(String name, int threads, int queueCapacity);
+
+    /** The access control of a server on this machine; see {@link Guard#Guard}. */
+    default Guard guard(
+            AccessConfig config, BooleanSupplier isLogOnly, String server, String cluster) {
+        return new Guard(
+                config,
+                isLogOnly,
+                server,
+                cluster,
+                clock(),
+                tls(),
+                queued -> workers("audit", 1, queued));
+    }
 
     /** One thread for short tasks. */
     ScheduledExecutorService scheduler(String name);

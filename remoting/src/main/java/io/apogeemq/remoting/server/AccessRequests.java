@@ -1,19 +1,13 @@
-package io.apogeemq.remoting.access;
+package io.apogeemq.remoting.server;
 
-import io.apogeemq.common.access.AccessRules;
 import io.apogeemq.common.access.Action;
-import io.apogeemq.common.access.IpAddress;
+import io.apogeemq.remoting.access.Guard;
+import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.access.RequestSignature;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.protocol.Forwarded;
-import io.apogeemq.remoting.protocol.guard.AccessMode;
-import io.apogeemq.remoting.protocol.guard.AccessState;
-import io.apogeemq.remoting.protocol.guard.Identity;
-import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.remoting.tls.TlsMode;
-import io.apogeemq.remoting.tls.TlsServer;
-import java.time.Instant;
 
 /**
  * What every server tells about its access control: GET_ACCESS_STATE (30120) and WHO_AM_I (30121).
@@ -40,51 +34,13 @@ public final class AccessRequests {
 
     /** Handles GET_ACCESS_STATE. */
     public void state(RemotingCommand request, Reply reply) {
-        AccessConfig config = guard.config();
-        answer(
-                reply,
-                new AccessState(
-                        mode(),
-                        config.authorizes(),
-                        bindAddress,
-                        config.adminAddresses().patterns(),
-                        config.trustedServerAddresses().patterns(),
-                        guard.rules().whiteAddresses().patterns(),
-                        config.innerCredentials().isPresent(),
-                        config.audits(),
-                        guard.rulesProblem(),
-                        guard.refusals(),
-                        guard.tls().filter(tls -> tls.mode() == TlsMode.ENFORCING).isPresent(),
-                        guard.tls()
-                                .flatMap(TlsServer::certificateExpiry)
-                                .map(Instant::toEpochMilli)
-                                .orElse(0L),
-                        config.summary(guard.isLogOnly())));
+        answer(reply, guard.state(bindAddress));
     }
 
     /** Handles WHO_AM_I. */
     public void whoAmI(RemotingCommand request, Reply reply) {
-        AccessRules rules = guard.rules();
-        Sender sender = reply.rights().sender();
-        boolean isVerified = sender.secret() != null;
-        boolean isSuper =
-                sender.proof() == Sender.Proof.SERVER
-                        || rules.user(sender.name()).filter(user -> user.isSuper()).isPresent();
-        IpAddress peer = IpAddress.of(reply.connection().remoteAddress().getAddress());
-        answer(
-                reply,
-                new Identity(
-                        mode(),
-                        isVerified ? sender.name() : "",
-                        isVerified && isSuper,
-                        guard.config().isEnabled() && rules.whiteAddresses().contains(peer)));
-    }
-
-    private AccessMode mode() {
-        if (!guard.config().isEnabled()) {
-            return AccessMode.OFF;
-        }
-        return guard.isLogOnly() ? AccessMode.LOG_ONLY : AccessMode.ENFORCING;
+        var peer = reply.connection().remoteAddress().getAddress();
+        answer(reply, guard.identity(reply.rights(), peer));
     }
 
     private static void answer(Reply reply, JsonBody body) {

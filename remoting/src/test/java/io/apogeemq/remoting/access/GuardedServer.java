@@ -26,6 +26,7 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.server.AccessRequests;
 import io.apogeemq.remoting.server.ConnectionLimit;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
@@ -67,7 +68,7 @@ final class GuardedServer implements AutoCloseable {
     GuardedServer(String... settings) {
         audit.start();
         auditLogger.addAppender(audit);
-        guard = new Guard(AccessConfig.of(values(settings)), () -> isLogOnly, "s1", "C", machine);
+        guard = machine.guard(AccessConfig.of(values(settings)), () -> isLogOnly, "s1", "C");
         var access = new AccessRequests(guard, "127.0.0.1");
         table =
                 ProcessorTable.guardedBy(guard)
