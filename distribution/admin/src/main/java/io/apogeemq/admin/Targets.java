@@ -1,38 +1,21 @@
 package io.apogeemq.admin;
 
+import io.apogeemq.admin.operation.Change;
 import io.apogeemq.client.admin.BrokerNode;
-import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.json.JsonOut;
 import java.io.PrintStream;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
-/**
- * The target servers of a change, and its result on each. A failure on one server does not stop the
- * others.
- *
- * <p>Threads: confined to the main thread.
- */
-public final class Targets {
-    private final String kind; // plural, as a member of JSON
-    private final List<String> addresses;
-    private final Map<String, MqException> failures = new LinkedHashMap<>(); // by address
-
+/** The servers that the options of a command name. Threads: confined to the main thread. */
+public final class Targets extends Change {
     private Targets(List<String> addresses) {
         this("brokers", addresses);
     }
 
     private Targets(String kind, List<String> addresses) {
-        this.kind = kind;
-        this.addresses = addresses;
+        super(kind, addresses);
     }
 
     /** The broker of {@code --brokerAddr}, or the masters of {@code --clusterName}. */
@@ -63,24 +46,17 @@ public final class Targets {
         if (call.arguments().has("brokerAddr")) {
             return of(call);
         }
-        return new Targets(
-                call.admin().cluster().brokers(call.arguments().require("clusterName")).stream()
-                        .map(BrokerNode::address)
-                        .toList());
+        return ofBrokers(call.admin().cluster().brokers(call.arguments().require("clusterName")));
     }
 
     /** The masters of a cluster. */
     public static Targets ofCluster(Invocation call, String clusterName) {
-        return new Targets(
-                call.admin().cluster().masters(clusterName).stream()
-                        .map(BrokerNode::address)
-                        .toList());
+        return ofBrokers(call.admin().cluster().masters(clusterName));
     }
 
     /** The masters of every cluster. */
     public static Targets ofEveryCluster(Invocation call) {
-        return new Targets(
-                call.admin().cluster().masters().stream().map(BrokerNode::address).toList());
+        return ofBrokers(call.admin().cluster().masters());
     }
 
     /** All NameServers of the command line. */
@@ -96,42 +72,6 @@ public final class Targets {
         return new Targets("controllers", addresses);
     }
 
-    public List<String> addresses() {
-        return addresses;
-    }
-
-    /** What the servers are called in the output: brokers, nameServers or controllers. */
-    public String kind() {
-        return kind;
-    }
-
-    /** Applies the change to each broker. */
-    public void each(Consumer<String> change) {
-        for (String address : addresses) {
-            try {
-                change.accept(address);
-            } catch (MqException e) {
-                failures.put(address, e);
-            }
-        }
-    }
-
-    /** Like {@link #each}, for a question. Returns the answers by address. */
-    public <T> SortedMap<String, T> ask(Function<String, T> question) {
-        SortedMap<String, T> answers = new TreeMap<>();
-        each(address -> answers.put(address, question.apply(address)));
-        return answers;
-    }
-
-    /** Writes successes and failures as JSON members. */
-    public JsonOut writeDone(JsonOut out) {
-        List<String> done = new ArrayList<>(addresses);
-        done.removeAll(failures.keySet());
-        Map<String, String> reasons = new LinkedHashMap<>();
-        failures.forEach((address, failure) -> reasons.put(address, failure.getMessage()));
-        return out.strings(kind, done).texts("failed", reasons);
-    }
-
     /**
      * Ends a command that has printed a line for each server: prints the JSON result, with further
      * members, and fails unless all succeeded.
@@ -144,25 +84,5 @@ public final class Targets {
     public void finish(Invocation call, Consumer<JsonOut> members, Consumer<PrintStream> text) {
         call.answerMembers(json -> members.accept(writeDone(json)), text);
         requireAll();
-    }
-
-    /**
-     * Fails the command unless all brokers succeeded.
-     *
-     * @throws CommandFailed with all reasons
-     */
-    public void requireAll() {
-        if (failures.isEmpty()) {
-            return;
-        }
-        String reasons =
-                failures.values().stream()
-                        .map(MqException::getMessage)
-                        .collect(Collectors.joining("; "));
-        if (failures.size() == addresses.size()) {
-            throw new CommandFailed(reasons, failures.values().iterator().next());
-        }
-        throw new CommandFailed(
-                failures.size() + " of " + addresses.size() + " " + kind + " failed: " + reasons);
     }
 }

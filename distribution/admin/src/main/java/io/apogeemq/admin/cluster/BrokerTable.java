@@ -1,5 +1,6 @@
 package io.apogeemq.admin.cluster;
 
+import io.apogeemq.admin.output.BrokerRow;
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.remoting.json.JsonBody;

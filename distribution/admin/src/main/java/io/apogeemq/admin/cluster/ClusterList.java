@@ -4,6 +4,7 @@ import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.output.BrokerRow;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Cluster;
 import io.apogeemq.common.error.MqException;

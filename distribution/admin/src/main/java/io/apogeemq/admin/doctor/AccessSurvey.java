@@ -5,7 +5,7 @@ import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Registry;
-import io.apogeemq.admin.user.BrokerUsers;
+import io.apogeemq.admin.operation.BrokerUsers;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Inspections;

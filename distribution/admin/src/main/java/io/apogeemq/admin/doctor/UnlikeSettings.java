@@ -1,10 +1,10 @@
 package io.apogeemq.admin.doctor;
 
-import io.apogeemq.admin.cluster.SettingValue;
 import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.admin.operation.SettingValue;
 import java.util.ArrayList;
 import java.util.List;
 

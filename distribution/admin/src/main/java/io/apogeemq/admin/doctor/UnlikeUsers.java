@@ -5,7 +5,7 @@ import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
-import io.apogeemq.admin.user.BrokerUsers;
+import io.apogeemq.admin.operation.BrokerUsers;
 import io.apogeemq.client.admin.BrokerNode;
 import java.util.Collections;
 import java.util.Comparator;

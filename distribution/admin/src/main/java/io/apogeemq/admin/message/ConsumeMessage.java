@@ -6,6 +6,7 @@ import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.output.message.ReadMessage;
 import io.apogeemq.client.admin.TopicReader;
 import io.apogeemq.common.topic.MessageQueue;
 import java.util.ArrayList;

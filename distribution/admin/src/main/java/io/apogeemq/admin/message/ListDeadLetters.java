@@ -6,6 +6,7 @@ import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.admin.output.TimeText;
+import io.apogeemq.admin.output.message.ReadMessage;
 import io.apogeemq.client.admin.DeadLetterCount;
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.common.message.MessageExt;

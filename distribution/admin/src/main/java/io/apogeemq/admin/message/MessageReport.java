@@ -2,6 +2,7 @@ package io.apogeemq.admin.message;
 
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.output.TimeText;
+import io.apogeemq.admin.output.message.ReadMessage;
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.admin.MessageTrack;
 import io.apogeemq.common.message.MessageExt;

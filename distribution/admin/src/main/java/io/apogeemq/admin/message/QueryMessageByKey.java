@@ -6,6 +6,7 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.output.TextTable;
+import io.apogeemq.admin.output.message.ReadMessage;
 import io.apogeemq.client.admin.KeyMatches;
 import io.apogeemq.client.admin.KeySearch;
 import io.apogeemq.client.admin.LocatedMessage;

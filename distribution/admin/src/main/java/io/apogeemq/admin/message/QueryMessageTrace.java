@@ -5,6 +5,7 @@ import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.output.message.MessageTrace;
 import io.apogeemq.client.admin.KeyMatches;
 import io.apogeemq.client.admin.KeySearch;
 import io.apogeemq.client.admin.NotFoundException;

@@ -2,7 +2,7 @@ package io.apogeemq.admin.migrate;
 
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.UsageProblem;
-import io.apogeemq.admin.cluster.SettingValue;
+import io.apogeemq.admin.operation.SettingValue;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.apogeemq.admin.topic;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
-import io.apogeemq.admin.Targets;
-import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.admin.operation.Change;
+import io.apogeemq.admin.operation.TopicDeletion;
 
 /**
  * Deletes a topic on the masters of a cluster and on all NameServers.
@@ -23,29 +23,17 @@ public final class DeleteTopic {
                 .runs(DeleteTopic::run);
     }
 
-    /**
-     * Deletes the topic, and its route only if every master has followed.
-     *
-     * @param afterBrokers runs between both steps
-     */
-    public static Targets delete(
-            AdminClient admin, String topic, String clusterName, Runnable afterBrokers) {
-        Targets targets = Targets.ofBrokers(admin.cluster().masters(clusterName));
-        targets.each(address -> admin.topics().delete(address, topic));
-        targets.requireAll();
-        afterBrokers.run();
-        admin.topics().deleteRoute(clusterName, topic);
-        return targets;
-    }
-
     private static void run(Invocation call) {
         String topic = call.arguments().require("topic");
         String clusterName = call.arguments().require("clusterName");
         String deleted = "delete topic [" + topic + "] from cluster [" + clusterName + "] success.";
-        Targets targets = delete(call.admin(), topic, clusterName, () -> call.line(deleted));
-        targets.finish(
-                call,
-                json -> json.member("clusterName", clusterName).member("topic", topic),
+        Change change =
+                TopicDeletion.delete(call.admin(), topic, clusterName, () -> call.line(deleted));
+        call.answerMembers(
+                json ->
+                        change.writeDone(json)
+                                .member("clusterName", clusterName)
+                                .member("topic", topic),
                 out -> out.println("delete topic [" + topic + "] from NameServer success."));
     }
 }

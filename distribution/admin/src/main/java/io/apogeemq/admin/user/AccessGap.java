@@ -1,5 +1,6 @@
 package io.apogeemq.admin.user;
 
+import io.apogeemq.admin.operation.BrokerUsers;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.error.MqException;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.apogeemq.console.broker;
 
-import io.apogeemq.admin.cluster.BrokerRow;
+import io.apogeemq.admin.output.BrokerRow;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.console.api.Doc;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.apogeemq.console.broker;
 
-import io.apogeemq.admin.cluster.BrokerRow;
 import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.output.BrokerRow;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.console.roster.Roster;

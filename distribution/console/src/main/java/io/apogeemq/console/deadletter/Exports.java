@@ -1,7 +1,7 @@
 package io.apogeemq.console.deadletter;
 
-import io.apogeemq.admin.message.ReadMessage;
 import io.apogeemq.admin.output.TimeText;
+import io.apogeemq.admin.output.message.ReadMessage;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.common.message.MessageExt;

@@ -1,7 +1,5 @@
 package io.apogeemq.console.frame;
 
-import io.apogeemq.admin.CommandFailed;
-import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.NotFoundException;
 import io.apogeemq.client.error.BrokerRefusedException;
@@ -48,14 +46,8 @@ public record Problem(int status, String detail) {
         if (failure instanceof NotFoundException) {
             return 404;
         }
-        if (failure instanceof UsageProblem) {
-            return 400;
-        }
         if (Asked.isDenial(failure)) {
             return 403;
-        }
-        if (failure instanceof CommandFailed) {
-            return 502;
         }
         if (failure instanceof BrokerRefusedException refused && refused.isUnsupported()) {
             return 501;

@@ -1,6 +1,6 @@
 package io.apogeemq.console.message;
 
-import io.apogeemq.admin.message.MessageTrace;
+import io.apogeemq.admin.output.message.MessageTrace;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.KeySearch;

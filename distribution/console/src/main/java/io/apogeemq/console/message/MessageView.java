@@ -1,6 +1,6 @@
 package io.apogeemq.console.message;
 
-import io.apogeemq.admin.message.MessageTrace;
+import io.apogeemq.admin.output.message.MessageTrace;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PropertyKeys;

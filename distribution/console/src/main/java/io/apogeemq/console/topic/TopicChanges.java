@@ -1,7 +1,7 @@
 package io.apogeemq.console.topic;
 
-import io.apogeemq.admin.Targets;
-import io.apogeemq.admin.topic.DeleteTopic;
+import io.apogeemq.admin.operation.Change;
+import io.apogeemq.admin.operation.TopicDeletion;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.topic.QueuePermission;
@@ -101,10 +101,10 @@ public final class TopicChanges {
                 TopicConfig.of(wanted.topic(), queues, queues, QueuePermission.READ_WRITE)
                         .withAttributes(attributes);
         List<String> problems = roster.all().masters().missing();
-        Targets targets = Targets.ofBrokers(masters(call, wanted.cluster()));
-        targets.each(address -> admin.topics().update(address, config));
-        targets.requireAll();
-        int brokers = targets.addresses().size();
+        Change change = new Change(masters(call, wanted.cluster()));
+        change.each(address -> admin.topics().update(address, config));
+        change.requireAll();
+        int brokers = change.addresses().size();
         var created =
                 new Topic(
                         wanted.topic(),
@@ -116,7 +116,7 @@ public final class TopicChanges {
                         OptionalLong.of(0),
                         OptionalDouble.of(0));
         directory.amend(all -> all.with(created));
-        return new Changed(wanted.topic(), targets.addresses(), problems);
+        return new Changed(wanted.topic(), change.addresses(), problems);
     }
 
     private List<BrokerNode> masters(Call call, String cluster) {
@@ -154,7 +154,7 @@ public final class TopicChanges {
         List<String> problems = roster.of(topic).missing();
         List<String> addresses = new ArrayList<>();
         for (String cluster : brokers.stream().map(BrokerData::cluster).distinct().toList()) {
-            addresses.addAll(DeleteTopic.delete(admin, topic, cluster, () -> {}).addresses());
+            addresses.addAll(TopicDeletion.delete(admin, topic, cluster, () -> {}).addresses());
         }
         directory.amend(all -> all.without(topic));
         return new Changed(topic, addresses, problems);

@@ -1,4 +1,4 @@
-package io.apogeemq.admin.user;
+package io.apogeemq.admin.operation;
 
 import io.apogeemq.client.admin.Users;
 import io.apogeemq.common.access.Rule;
@@ -49,7 +49,7 @@ public final class BrokerUsers {
     }
 
     /** The same without the users that only the other has. */
-    List<String> notAlikeIn(BrokerUsers other) {
+    public List<String> notAlikeIn(BrokerUsers other) {
         return byName.keySet().stream()
                 .filter(name -> !byName.get(name).equals(other.byName.get(name)))
                 .sorted()

@@ -1,4 +1,4 @@
-package io.apogeemq.admin.message;
+package io.apogeemq.admin.output.message;
 
 import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.client.compress.BodyCodec;
@@ -19,7 +19,7 @@ import java.util.Optional;
 public record ReadMessage(String brokerName, MessageExt message) implements JsonBody {
 
     /** One line in the format of RocketMQ's tool, for scripts. */
-    String line() {
+    public String line() {
         return "MSGID: "
                 + message.msgId()
                 + " MessageExt [brokerName="
@@ -61,7 +61,7 @@ public record ReadMessage(String brokerName, MessageExt message) implements Json
     }
 
     /** The body as text, or in Base64 as stored. */
-    String shownBody() {
+    public String shownBody() {
         return text().orElseGet(this::base64);
     }
 
@@ -73,7 +73,7 @@ public record ReadMessage(String brokerName, MessageExt message) implements Json
     }
 
     /** Writes the members without the enclosing object, so that callers can add more. */
-    void writeMembers(JsonOut out) {
+    public void writeMembers(JsonOut out) {
         Optional<String> text = text();
         out.member(text.isPresent() ? "body" : "bodyBase64", text.orElseGet(this::base64))
                 .member("bornHost", message.bornHost().toString())

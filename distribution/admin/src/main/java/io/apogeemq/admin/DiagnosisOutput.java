@@ -1,8 +1,7 @@
-package io.apogeemq.admin.finding;
+package io.apogeemq.admin;
 
-import io.apogeemq.admin.Invocation;
-import io.apogeemq.admin.OptionTexts;
-import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.finding.Diagnosis;
+import io.apogeemq.admin.finding.Finding;
 import java.io.PrintStream;
 import java.util.Locale;
 import org.apache.commons.cli.Option;

@@ -1,4 +1,4 @@
-package io.apogeemq.admin.cluster;
+package io.apogeemq.admin.operation;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.common.config.ConfigKey;

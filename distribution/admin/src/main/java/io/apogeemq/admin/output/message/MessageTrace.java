@@ -1,4 +1,4 @@
-package io.apogeemq.admin.message;
+package io.apogeemq.admin.output.message;
 
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.admin.output.TimeText;
@@ -32,7 +32,7 @@ public final class MessageTrace implements JsonBody {
     private final List<TransactionEnd> transactionEnds = new ArrayList<>();
     private final Map<String, Delivery> deliveries = new HashMap<>(); // by call id
 
-    MessageTrace(String messageId) {
+    private MessageTrace(String messageId) {
         this.messageId = messageId;
     }
 
@@ -55,7 +55,7 @@ public final class MessageTrace implements JsonBody {
      *
      * @param clientHost address of the client that wrote it
      */
-    void add(TraceRecord step, String clientHost) {
+    private void add(TraceRecord step, String clientHost) {
         if (!step.isAbout(messageId)) {
             return;
         }
@@ -94,7 +94,7 @@ public final class MessageTrace implements JsonBody {
         return sorted(steps, Comparator.comparingLong(Step::timeMillis));
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return sends.isEmpty() && transactionEnds.isEmpty() && deliveries.isEmpty();
     }
 
@@ -264,7 +264,7 @@ public final class MessageTrace implements JsonBody {
                 .endObject();
     }
 
-    void print(PrintStream out) {
+    public void print(PrintStream out) {
         if (!sends.isEmpty()) {
             TextTable table = table("#ProducerGroup", "#SendTime", "#CostTimes", "#Status");
             for (Send send : sendsInOrder()) {

@@ -1,9 +1,10 @@
-package io.apogeemq.admin.explain;
+package io.apogeemq.admin.group;
 
 import io.apogeemq.admin.Command;
+import io.apogeemq.admin.DiagnosisOutput;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
-import io.apogeemq.admin.finding.DiagnosisOutput;
+import io.apogeemq.admin.explain.ConsumerExplainer;
 import java.time.Duration;
 
 /** The command {@code explainConsumer}. Threads: confined to the main thread. */

@@ -1,9 +1,10 @@
-package io.apogeemq.admin.doctor;
+package io.apogeemq.admin.cluster;
 
 import io.apogeemq.admin.Command;
+import io.apogeemq.admin.DiagnosisOutput;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
-import io.apogeemq.admin.finding.DiagnosisOutput;
+import io.apogeemq.admin.doctor.Doctor;
 
 /** The command {@code doctor}. Threads: confined to the main thread. */
 public final class DoctorCommand {

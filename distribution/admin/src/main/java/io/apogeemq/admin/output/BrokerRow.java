@@ -1,4 +1,4 @@
-package io.apogeemq.admin.cluster;
+package io.apogeemq.admin.output;
 
 import io.apogeemq.client.admin.BrokerNode;
 import java.util.Map;

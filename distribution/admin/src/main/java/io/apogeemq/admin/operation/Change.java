@@ -1,0 +1,94 @@
+package io.apogeemq.admin.operation;
+
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.common.error.ErrorCategory;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.remoting.json.JsonOut;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * A change on several servers, and its result on each. A failure on one server does not stop the
+ * others.
+ *
+ * <p>Threads: confined to the calling thread.
+ */
+public class Change {
+    private final String kind; // plural, as a member of JSON
+    private final List<String> addresses;
+    private final Map<String, MqException> failures = new LinkedHashMap<>(); // by address
+
+    protected Change(String kind, List<String> addresses) {
+        this.kind = kind;
+        this.addresses = addresses;
+    }
+
+    public Change(List<BrokerNode> brokers) {
+        this("brokers", brokers.stream().map(BrokerNode::address).toList());
+    }
+
+    public List<String> addresses() {
+        return addresses;
+    }
+
+    /** What the servers are called in the output: brokers, nameServers or controllers. */
+    public String kind() {
+        return kind;
+    }
+
+    /** Applies the change to each broker. */
+    public void each(Consumer<String> change) {
+        for (String address : addresses) {
+            try {
+                change.accept(address);
+            } catch (MqException e) {
+                failures.put(address, e);
+            }
+        }
+    }
+
+    /** Like {@link #each}, for a question. Returns the answers by address. */
+    public <T> SortedMap<String, T> ask(Function<String, T> question) {
+        SortedMap<String, T> answers = new TreeMap<>();
+        each(address -> answers.put(address, question.apply(address)));
+        return answers;
+    }
+
+    /** Writes successes and failures as JSON members. */
+    public JsonOut writeDone(JsonOut out) {
+        List<String> done = new ArrayList<>(addresses);
+        done.removeAll(failures.keySet());
+        Map<String, String> reasons = new LinkedHashMap<>();
+        failures.forEach((address, failure) -> reasons.put(address, failure.getMessage()));
+        return out.strings(kind, done).texts("failed", reasons);
+    }
+
+    /**
+     * Fails unless all servers succeeded.
+     *
+     * @throws MqException with all reasons
+     */
+    public void requireAll() {
+        if (failures.isEmpty()) {
+            return;
+        }
+        String reasons =
+                failures.values().stream()
+                        .map(MqException::getMessage)
+                        .collect(Collectors.joining("; "));
+        if (failures.size() == addresses.size()) {
+            throw new MqException(
+                    ErrorCategory.FAULT, reasons, failures.values().iterator().next());
+        }
+        throw new MqException(
+                ErrorCategory.FAULT,
+                failures.size() + " of " + addresses.size() + " " + kind + " failed: " + reasons);
+    }
+}

@@ -1,0 +1,23 @@
+package io.apogeemq.admin.operation;
+
+import io.apogeemq.client.admin.AdminClient;
+
+/** Deletes a topic on the masters of a cluster and on all NameServers. */
+public final class TopicDeletion {
+    private TopicDeletion() {}
+
+    /**
+     * Deletes the topic, and its route only if every master has followed.
+     *
+     * @param afterBrokers runs between both steps
+     */
+    public static Change delete(
+            AdminClient admin, String topic, String clusterName, Runnable afterBrokers) {
+        Change change = new Change(admin.cluster().masters(clusterName));
+        change.each(address -> admin.topics().delete(address, topic));
+        change.requireAll();
+        afterBrokers.run();
+        admin.topics().deleteRoute(clusterName, topic);
+        return change;
+    }
+}
