@@ -1,5 +1,8 @@
 package io.apogeemq.rules;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -9,6 +12,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.apogeemq.remoting.server.RequestRefused;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -171,17 +175,42 @@ class ModuleRulesTest {
                 .check(ours);
     }
 
+    /** Every package counts by itself, so a package and one below it can form a cycle too. */
     @Test
-    void packagesOfAModuleFormNoCycle() {
-        for (String module :
-                new String[] {
-                    "common", "store", "namesrv", "broker", "grpc", "client", "console"
-                }) {
-            slices().matching("io.apogeemq." + module + ".(*)..")
-                    .should()
-                    .beFreeOfCycles()
-                    .check(ours);
-        }
+    void packagesFormNoCycle() {
+        slices().matching("io.apogeemq.(**)")
+                .should()
+                .beFreeOfCycles()
+                // The guard refuses with the exception of request handlers.
+                .ignoreDependency(
+                        resideInAPackage("io.apogeemq.remoting.access"),
+                        equivalentTo(RequestRefused.class))
+                // Generated from templates, and a page may show a part of any other.
+                .ignoreDependency(
+                        resideInAPackage("io.apogeemq.console.templates.."),
+                        resideInAPackage("io.apogeemq.console.templates.."))
+                .check(ours);
+    }
+
+    @Test
+    void whatTheConsoleSharesWithCommandsKnowsNoCommand() {
+        String[] belowCommands = {
+            "io.apogeemq.console..",
+            "io.apogeemq.admin.operation",
+            "io.apogeemq.admin.output..",
+            "io.apogeemq.admin.doctor",
+            "io.apogeemq.admin.explain",
+            "io.apogeemq.admin.finding",
+            "io.apogeemq.admin.fanout"
+        };
+        noClasses()
+                .that()
+                .resideInAnyPackage(belowCommands)
+                .should()
+                .dependOnClassesThat(
+                        resideInAPackage("io.apogeemq.admin..")
+                                .and(resideOutsideOfPackages(belowCommands)))
+                .check(ours);
     }
 
     @Test
