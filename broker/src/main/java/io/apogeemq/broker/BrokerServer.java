@@ -19,6 +19,7 @@ import io.apogeemq.broker.metrics.BrokerMetrics;
 import io.apogeemq.broker.registration.NamesrvLookup;
 import io.apogeemq.broker.replication.MemberStore;
 import io.apogeemq.broker.replication.StoreChanges;
+import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.common.access.AccessRules;
 import io.apogeemq.common.access.Credentials;
@@ -481,6 +482,10 @@ public final class BrokerServer implements AutoCloseable {
     /** What each request needs, by code. Call after the start. */
     public Map<Integer, Permission> permissions() {
         return term.guard().permissions();
+    }
+
+    StateFeature state() {
+        return term.state();
     }
 
     public BrokerMetrics metrics() {

@@ -66,6 +66,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class BrokerTerm implements ArrivalListener, AutoCloseable {
     private final FeatureHost host;
+    private final StateFeature state;
     private final ReplicationFeature replication;
     private final DelayFeature delays;
     private final PullFeature pulls;
@@ -118,9 +119,9 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
 
             // Tables
             var changeAcks = new ChangeAcks(host.store(), this::replicas, host.scheduler());
-            var state = new StateFeature(host, changeAcks);
+            state = new StateFeature(host, changeAcks);
             new AccessFeature(host, state, users, this::followedMaster);
-            var stats = new StatsFeature(host, counters);
+            var stats = new StatsFeature(host, state, counters);
             var topics =
                     new TopicFeature(
                             host,
@@ -129,10 +130,10 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             takeover.isPromoted(),
                             stats,
                             this::registered);
-            var groups = new GroupFeature(host, state, topics, stats, config.send().delayLevels());
+            var groups = new GroupFeature(host, state, topics, config.send().delayLevels());
             var offsets = new OffsetFeature(host, state, takeover, topics, groups);
             Takeover.complete(host);
-            new ElderGroupsFeature(host, topics, offsets);
+            new ElderGroupsFeature(host, state, topics, offsets);
             replication = new ReplicationFeature(host, this::replicating, leadership, election);
             var core = new Core(host, state, stats, topics, groups, offsets, replication.acks());
 
@@ -237,6 +238,10 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
 
     void follow(Master current) {
         follower.followOnly(current);
+    }
+
+    StateFeature state() {
+        return state;
     }
 
     Guard guard() {

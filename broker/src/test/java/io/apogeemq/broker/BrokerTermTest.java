@@ -2,12 +2,15 @@ package io.apogeemq.broker;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
@@ -56,7 +59,7 @@ class BrokerTermTest {
                     QUERY_MESSAGE QUERY_SUBSCRIPTION_BY_CONSUMER QUERY_TOPICS_BY_CONSUMER
                     QUERY_TOPIC_CONSUME_BY_WHO SEARCH_OFFSET_BY_TIMESTAMP UPDATE_BROKER_CONFIG
                     VERIFY_STORE VIEW_BROKER_STATS_DATA VIEW_MESSAGE_BY_ID
-                    GET_GROWTH_PLANS GET_LAG UPDATE_AND_GET_GROUP_FORBIDDEN
+                    GET_GROWTH_PLANS GET_SETTINGS GET_LAG UPDATE_AND_GET_GROUP_FORBIDDEN
                     CLEAN_UNUSED_TOPIC INVOKE_BROKER_TO_GET_CONSUMER_STATUS QUERY_CONSUME_QUEUE
                     QUERY_CONSUME_TIME_SPAN
                     LIST_GROUP_SUMMARIES LIST_TOPIC_SUMMARIES
@@ -85,9 +88,17 @@ class BrokerTermTest {
                     UPDATE_AND_CREATE_TOPIC UPDATE_AND_CREATE_TOPIC_LIST
                     CLONE_GROUP_OFFSET PREVIEW_CLONE_OFFSET PREVIEW_RESET_OFFSET
                     COPY_JOB DIVERT_BACKLOG HOLD_FOR_COPY READ_FOR_COPY
-                    GET_PENDING_WORK RECORD_GROWTH_STEP
+                    GET_PENDING_WORK GET_UNFINISHED_WORK PUT_SETTINGS RECORD_GROWTH_STEP
                     AUTH_CREATE_USER AUTH_UPDATE_USER AUTH_DELETE_USER IMPORT_USER ROTATE_PASSWORD
                     AUTH_CREATE_ACL AUTH_UPDATE_ACL AUTH_DELETE_ACL
+                    """);
+
+    /** Parts of names, topics that clients write, and names that are only reserved. */
+    private static final Set<String> NOT_WRITTEN_BY_FEATURES =
+            names(
+                    """
+                    SYSTEM_PREFIX REPLY_SUFFIX TRACE AUTO_CREATE_TEMPLATE BENCHMARK SELF_TEST
+                    OFFSET_MOVED_EVENT CHECKPOINT REVIVE_LOG_PREFIX SYNC_MEMBER_PREFIX
                     """);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -130,6 +141,28 @@ class BrokerTermTest {
         promote();
 
         assertEquals(Set.of(), refused());
+    }
+
+    /** What no feature has declared would be lost when its topic moves, or its broker is drained. */
+    @Test
+    void everyTableAndInternalTopicIsCoveredByADeclaration() throws IllegalAccessException {
+        start();
+        Set<String> stored = new TreeSet<>();
+        WireJson.object(broker.state().journal().snapshot().toJson())
+                .entries()
+                .forEach(it -> stored.add(it.key().asString()));
+        for (Field name : TopicName.class.getFields()) {
+            if (name.getType() == String.class
+                    && !NOT_WRITTEN_BY_FEATURES.contains(name.getName())) {
+                stored.add((String) name.get(null));
+            }
+        }
+        assertTrue(stored.containsAll(Set.of("topics", TopicName.TIMER_WHEEL)), stored::toString);
+
+        stored.removeIf(broker.state().holdings()::covers);
+
+        assertEquals(
+                Set.of(), stored, "say with core.holds(...) what these hold for topics and groups");
     }
 
     /** A listener that stayed on a shared table would keep the scheduler of its term reachable. */

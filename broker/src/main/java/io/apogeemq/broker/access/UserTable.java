@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * <p>Threads: used under the lock of the journal; others get each new content through the listener.
  */
 final class UserTable implements StateTable {
-    private static final String NAME = "users";
+    static final String NAME = "users";
     private static final String DELETED = "deleted";
 
     /**

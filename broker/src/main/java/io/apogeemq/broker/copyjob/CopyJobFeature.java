@@ -42,12 +42,12 @@ public final class CopyJobFeature {
         TopicFeature topics = core.topics();
         jobs = JOBS.in(host, () -> state.journal().open(new JobTable()));
         holds = HOLDS.in(host, () -> state.journal().open(new HoldTable()));
-        if (!host.hasPredecessor()) {
-            topics.configs().addDependent(jobs);
-            topics.configs().addDependent(holds);
-        }
         MessageStore store = host.store();
         String brokerName = host.identity().brokerName();
+        core.holds(jobs.name(), holds.name())
+                .work(scope -> jobs.work(scope, store, brokerName))
+                .deletedWithTopic(jobs::entriesForDeleted)
+                .deletedWithTopic(holds::entriesForDeleted);
         store.retention()
                 .holds()
                 .add(

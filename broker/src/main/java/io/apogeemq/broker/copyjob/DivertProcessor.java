@@ -127,11 +127,8 @@ final class DivertProcessor implements RequestProcessor {
                 queueId++) {
             long end = store.maxOffset(topic, queueId);
             long committed = offsets.committed().committed(order.group(), topic, queueId);
-            ranges.add(
-                    new CopyRange(
-                            queueId,
-                            Math.min(end, Math.max(committed, store.minOffset(topic, queueId))),
-                            end));
+            long from = Math.min(end, Math.max(committed, store.minOffset(topic, queueId)));
+            ranges.add(new CopyRange(queueId, from, topics.isMirror(topic) ? from : end));
         }
         return new CopyOrder(
                 order.jobName(),

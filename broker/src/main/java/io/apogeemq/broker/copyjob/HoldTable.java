@@ -3,8 +3,6 @@ package io.apogeemq.broker.copyjob;
 import io.apogeemq.broker.copyjob.run.SourceQueues;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateTable;
-import io.apogeemq.broker.topic.TopicDependent;
-import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.copyjob.CopyHold;
@@ -20,7 +18,7 @@ import java.util.function.Consumer;
  *
  * <p>Threads: changed under the lock of the journal; any thread reads.
  */
-final class HoldTable implements StateTable, TopicDependent {
+final class HoldTable implements StateTable {
     private static final String NAME = "copyHolds";
 
     private volatile Map<String, CopyHold> holds = new ConcurrentSkipListMap<>();
@@ -55,13 +53,7 @@ final class HoldTable implements StateTable, TopicDependent {
         return hold.job() + " " + hold.targetBroker();
     }
 
-    @Override
-    public List<StateEntry> entriesFor(TopicConfig topic) {
-        return List.of();
-    }
-
-    @Override
-    public List<StateEntry> entriesForDeleted(String topic) {
+    List<StateEntry> entriesForDeleted(String topic) {
         return all().stream()
                 .filter(hold -> hold.topic().equals(topic))
                 .map(HoldTable::removal)

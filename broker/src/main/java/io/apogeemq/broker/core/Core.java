@@ -4,6 +4,7 @@ import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
+import io.apogeemq.broker.state.Holdings;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
@@ -23,6 +24,11 @@ public record Core(
         GroupFeature groups,
         OffsetFeature offsets,
         Optional<AckPolicy> masterAcks) {
+    /** Begins a feature's declaration of what it holds for topics and groups. */
+    public Holdings holds(String... tablesAndTopics) {
+        return state.holdings().in(tablesAndTopics);
+    }
+
     /** Only a master has one. */
     public AckPolicy acks() {
         return masterAcks.orElseThrow();

@@ -14,6 +14,7 @@ import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.send.SendConfig;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.remoting.server.RequestProcessor;
@@ -25,6 +26,7 @@ import java.util.Optional;
 public final class DelayFeature {
     private final FeatureHost host;
     private final Optional<Deliveries> deliveries;
+    private final Optional<DelayedCount> waiting;
     private final Optional<TimerProgress> copiedProgress;
 
     public DelayFeature(Core core, StoreConfig store, TimerConfig config, SendConfig send) {
@@ -35,11 +37,16 @@ public final class DelayFeature {
         copiedProgress =
                 host.isMaster() ? Optional.empty() : Optional.of(new TimerProgress(host.store()));
 
-        timers().ifPresent(it -> core.topics().onDeleted(it.stats()::removeTopic));
-
         var recall = timers().map(it -> newRecall(it, core.acks(), send));
         var admin =
                 timers().map(it -> new TimerAdmin(host.store(), it, host.identity().brokerName()));
+        waiting = admin.map(it -> new DelayedCount(host, deliveries(), it));
+        waiting.ifPresent(
+                it ->
+                        core.holds(TopicName.SCHEDULE, TopicName.TIMER_WHEEL)
+                                .work(it::work)
+                                .forgetsTopic(it::forget)
+                                .forgetsTopic(deliveries().timers().stats()::removeTopic));
         RequestProcessor progress =
                 admin.isPresent() ? admin.get()::progress : copiedProgress()::show;
         host.serve(RECALL_MESSAGE, recall, Permission.topic(PUB), IO, MASTER);
@@ -60,6 +67,11 @@ public final class DelayFeature {
     /** Only a master has them. */
     public Deliveries deliveries() {
         return deliveries.orElseThrow();
+    }
+
+    /** Only a master has it. */
+    public DelayedCount waiting() {
+        return waiting.orElseThrow();
     }
 
     /** Only a slave has it. */

@@ -55,7 +55,7 @@ public final class TimerAdmin {
                         ResponseCode.SUCCESS, null, CommandHeader.EMPTY, progress));
     }
 
-    private WaitingTimerList find(ListTimersRequestHeader asked) {
+    WaitingTimerList find(ListTimersRequestHeader asked) {
         int most = Math.max(1, Math.min(asked.most(), MOST_PER_ANSWER));
         List<WaitingTimer> found = new ArrayList<>();
         int read = 0;

@@ -42,6 +42,7 @@ public final class FlowFeature {
         if (host.isMaster()) {
             gates.onChanged(List.copyOf(core.topics().configs().table().topics().values()));
             core.topics().configs().addListener(gates);
+            core.holds().forgetsTopic(gates::forget);
         }
         core.groups().configs().follow(reads::changed);
         host.every(EXPIRY_INTERVAL, "read-quotas", reads::expire);
@@ -50,6 +51,7 @@ public final class FlowFeature {
         var pauses =
                 new PauseProcessor(
                         core.groups().configs(), core.state().confirmations(), host.isMaster());
+        core.holds().settings(PauseProcessor.KIND, pauses::settings, pauses::set);
         host.serve(
                 UPDATE_AND_GET_GROUP_FORBIDDEN, pauses, PauseProcessor.PERMISSION, ADMIN, ANY_ROLE);
     }

@@ -14,10 +14,14 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.GroupForbidden;
 import io.apogeemq.remoting.protocol.group.UpdateGroupForbiddenRequestHeader;
+import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +32,8 @@ import org.slf4j.LoggerFactory;
  * <p>Threads: the admin executor; a change is answered when it is confirmed.
  */
 final class PauseProcessor implements RequestProcessor {
+    static final String KIND = "pause";
+
     static final Permission PERMISSION =
             Permission.group("group", SUB, GET)
                     .except(
@@ -68,6 +74,27 @@ final class PauseProcessor implements RequestProcessor {
                     ResponseCode.SERVICE_NOT_AVAILABLE,
                     "this broker is a slave: only its master pauses and resumes groups");
         }
+        set(new Setting(KIND, topic, group, isReadable ? "" : "paused"), reply);
+        Confirmations.answer(confirmations.confirm(), reply, state(group, topic));
+    }
+
+    Stream<Setting> settings() {
+        List<Setting> pauses = new ArrayList<>();
+        for (var ofGroup : groups.table().forbiddenTable().entrySet()) {
+            String group = ofGroup.getKey();
+            for (String topic : ofGroup.getValue().keySet()) {
+                if (groups.findOrNull(group) != null && groups.isReadForbidden(group, topic)) {
+                    pauses.add(new Setting(KIND, topic, group, "paused"));
+                }
+            }
+        }
+        return pauses.stream();
+    }
+
+    void set(Setting pause, Reply reply) {
+        boolean isReadable = pause.isDefault();
+        String group = pause.group();
+        String topic = pause.topic();
         Optional<String> problem = GroupName.problem(group).or(() -> TopicName.problem(topic));
         if (problem.isPresent()) {
             throw new RequestRefused(ResponseCode.INVALID_PARAMETER, problem.get());
@@ -78,7 +105,6 @@ final class PauseProcessor implements RequestProcessor {
         }
         groups.forbidReading(group, topic, !isReadable);
         log.info("group {} group={} topic={}", isReadable ? "resumed" : "paused", group, topic);
-        Confirmations.answer(confirmations.confirm(), reply, state(group, topic));
     }
 
     private byte[] state(String group, String topic) {

@@ -59,8 +59,7 @@ final class TopicGates implements TopicChangeListener {
     }
 
     /** The sends that wait go on, and fare like any send to a missing topic. */
-    @Override
-    public void onDeleted(String topic) {
+    void forget(String topic) {
         change(topic, Quota.NONE);
         gates.remove(topic);
     }

@@ -2,8 +2,6 @@ package io.apogeemq.broker.group;
 
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateTable;
-import io.apogeemq.broker.topic.TopicDependent;
-import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.pop.RequestMode;
@@ -22,7 +20,7 @@ import java.util.function.Predicate;
  *
  * <p>Threads: any thread looks up without a lock; changes come under the lock of the journal.
  */
-public final class ConsumeModes implements StateTable, TopicDependent {
+public final class ConsumeModes implements StateTable {
     private static final String NAME = "consume-modes";
 
     private final Map<String, RequestMode> modes = new ConcurrentHashMap<>();
@@ -55,12 +53,6 @@ public final class ConsumeModes implements StateTable, TopicDependent {
         return removals(mode -> mode.consumerGroup().equals(group));
     }
 
-    @Override
-    public List<StateEntry> entriesFor(TopicConfig topic) {
-        return List.of();
-    }
-
-    @Override
     public List<StateEntry> entriesForDeleted(String topic) {
         return removals(mode -> mode.topic().equals(topic));
     }

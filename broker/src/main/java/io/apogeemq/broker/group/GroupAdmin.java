@@ -1,17 +1,16 @@
 package io.apogeemq.broker.group;
 
 import static io.apogeemq.common.access.Action.CREATE;
-import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.state.Confirmations;
-import io.apogeemq.broker.state.StateEntry;
-import io.apogeemq.broker.stats.BrokerStats;
+import io.apogeemq.broker.state.Holdings;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.Quota;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.DeleteSubscriptionGroupRequestHeader;
 import io.apogeemq.remoting.protocol.group.GetAllSubscriptionGroupRequestHeader;
 import io.apogeemq.remoting.protocol.group.GetAllSubscriptionGroupResponseHeader;
@@ -19,6 +18,7 @@ import io.apogeemq.remoting.protocol.group.GroupHeader;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupList;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
+import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestRefused;
 import java.util.HashMap;
@@ -26,7 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,19 +61,37 @@ final class GroupAdmin {
 
     private final GroupConfigs groups;
     private final Confirmations confirmations;
-    private final BrokerStats stats;
-    private final Function<DeleteSubscriptionGroupRequestHeader, List<StateEntry>> deletedWith;
+    private final Holdings holdings;
 
-    /** @param deletedWith entries of other tables for a group that is deleted */
-    GroupAdmin(
-            GroupConfigs groups,
-            Confirmations confirmations,
-            BrokerStats stats,
-            Function<DeleteSubscriptionGroupRequestHeader, List<StateEntry>> deletedWith) {
-        this.deletedWith = requireNonNull(deletedWith, "deletedWith");
-        this.groups = requireNonNull(groups, "groups");
-        this.confirmations = requireNonNull(confirmations, "confirmations");
-        this.stats = requireNonNull(stats, "stats");
+    GroupAdmin(GroupConfigs groups, Confirmations confirmations, Holdings holdings) {
+        this.groups = groups;
+        this.confirmations = confirmations;
+        this.holdings = holdings;
+    }
+
+    Stream<Setting> settings() {
+        return groups.table().groups().values().stream()
+                .map(it -> new Setting(Setting.GROUP, "", it.groupName(), text(it)));
+    }
+
+    private static String text(SubscriptionGroupConfig group) {
+        boolean isDefault = group.equals(SubscriptionGroupConfig.named(group.groupName()));
+        return isDefault ? "" : WireJson.text(SubscriptionGroupConfigJson.body(group));
+    }
+
+    void set(Setting setting, Reply reply) {
+        String name = setting.group();
+        if (!setting.isDefault()) {
+            var wanted = SubscriptionGroupConfigJson.read(WireJson.object(setting.value()));
+            if (!wanted.groupName().equals(name)) {
+                throw new RequestRefused(
+                        ResponseCode.INVALID_PARAMETER,
+                        "the " + setting.name() + " name another group");
+            }
+            save(List.of(wanted), reply);
+        } else if (groups.findOrNull(name) == null) {
+            save(List.of(SubscriptionGroupConfig.named(name)), reply);
+        }
     }
 
     /** Handles UPDATE_AND_CREATE_SUBSCRIPTIONGROUP (200). */
@@ -188,13 +206,11 @@ final class GroupAdmin {
     void delete(RemotingCommand request, Reply reply) {
         var header = DeleteSubscriptionGroupRequestHeader.read(request.fields());
         confirmations.requireReplicas();
-        if (groups.remove(header.groupName(), deletedWith.apply(header))) {
-            log.info(
-                    "group deleted group={} withOffsets={}",
-                    header.groupName(),
-                    header.cleanOffset());
+        String group = header.groupName();
+        if (groups.remove(group, holdings.deletingGroup(group, header.cleanOffset()))) {
+            log.info("group deleted group={} withOffsets={}", group, header.cleanOffset());
         }
-        stats.removeGroup(header.groupName());
+        holdings.groupDeleted(group);
         confirmations.answer(reply);
     }
 }

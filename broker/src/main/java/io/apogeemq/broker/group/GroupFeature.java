@@ -32,21 +32,16 @@ import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.filter.FilterTable;
 import io.apogeemq.broker.query.ViewMessageProcessor;
-import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.state.StateJournal;
-import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.access.Permission;
-import io.apogeemq.remoting.protocol.group.DeleteSubscriptionGroupRequestHeader;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentRequestBody;
+import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 
 /** Groups of clients: their settings, connected members, filters and queue locks. */
 public final class GroupFeature {
@@ -74,16 +69,11 @@ public final class GroupFeature {
     private final Tables tables;
     private final HeartbeatProcessor clients;
     private final RetryRules retries;
-    private final List<BiFunction<String, Boolean, List<StateEntry>>> dependents =
-            new ArrayList<>();
 
     public GroupFeature(
-            FeatureHost host,
-            StateFeature state,
-            TopicFeature topics,
-            StatsFeature stats,
-            int delayLevels) {
-        tables = TABLES.in(host, () -> open(host, state.journal(), topics));
+            FeatureHost host, StateFeature state, TopicFeature topics, int delayLevels) {
+
+        tables = TABLES.in(host, () -> open(host, state.journal()));
 
         retries = new RetryRules(delayLevels, configs(), locks());
         clients =
@@ -127,17 +117,16 @@ public final class GroupFeature {
                         configs(),
                         consumers(),
                         topics.configs(),
-                        stats.counters(),
+                        state.holdings()::groupDeleted,
                         host.store()::hasQueue);
         host.every(CLEANING_INTERVAL, "unused-groups", unused::clean, host.admin());
         host.every(EXPIRY_INTERVAL, "client-expiry", this::expire);
         host.onStop("memory of locks", locks()::stopCharging);
         host.onDisconnect(consumers()::connectionClosed);
         host.onDisconnect(producers()::connectionClosed);
-        serveSettings(
-                host,
-                new GroupAdmin(
-                        configs(), state.confirmations(), stats.counters(), this::deletedWith));
+        var admin = new GroupAdmin(configs(), state.confirmations(), state.holdings());
+        state.holdings().in(configs().name()).settings(Setting.GROUP, admin::settings, admin::set);
+        serveSettings(host, admin);
         serveMembers(host, topics);
     }
 
@@ -218,14 +207,14 @@ public final class GroupFeature {
                 ANY_ROLE);
     }
 
-    private static Tables open(FeatureHost host, StateJournal journal, TopicFeature topics) {
+    private static Tables open(FeatureHost host, StateJournal journal) {
         LiveConfig live = host.live();
         Clock clock = host.clock();
         Duration timeout = live.values().duration(BrokerConfigKeys.CHANNEL_EXPIRED_TIMEOUT);
         var configs = GroupConfigs.open(journal, live::autoCreateGroups, clock);
         var notice = new RebalanceNotice(configs, live::notifiesGroupChanges);
         ConsumeModes modes = journal.open(new ConsumeModes());
-        topics.configs().addDependent(modes);
+
         return new Tables(
                 configs,
                 new ConsumerGroups(timeout, clock, notice),
@@ -239,17 +228,6 @@ public final class GroupFeature {
     /** Sets who is told the group and connection of a consumer that says it leaves. Must not block. */
     public void onConsumerLeft(BiConsumer<String, Connection> listener) {
         clients.onLeft(listener);
-    }
-
-    /** Declares the entries that delete what a feature has for a group. Gets the group, and whether its offsets go too. */
-    public void deleteWithGroup(BiFunction<String, Boolean, List<StateEntry>> entries) {
-        dependents.add(entries);
-    }
-
-    private List<StateEntry> deletedWith(DeleteSubscriptionGroupRequestHeader asked) {
-        return dependents.stream()
-                .flatMap(it -> it.apply(asked.groupName(), asked.cleanOffset()).stream())
-                .toList();
     }
 
     public GroupConfigs configs() {

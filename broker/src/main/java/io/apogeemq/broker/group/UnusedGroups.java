@@ -2,13 +2,13 @@ package io.apogeemq.broker.group;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -24,7 +24,7 @@ public final class UnusedGroups {
     private final GroupConfigs groups;
     private final ConsumerGroups consumers;
     private final TopicConfigs topics;
-    private final BrokerStats stats;
+    private final Consumer<String> forget;
     private final Queues queues;
 
     @FunctionalInterface
@@ -37,19 +37,18 @@ public final class UnusedGroups {
             GroupConfigs groups,
             ConsumerGroups consumers,
             TopicConfigs topics,
-            BrokerStats stats,
+            Consumer<String> forget,
             Queues queues) {
         this.groups = requireNonNull(groups, "groups");
         this.consumers = requireNonNull(consumers, "consumers");
         this.topics = requireNonNull(topics, "topics");
-        this.stats = requireNonNull(stats, "stats");
+        this.forget = requireNonNull(forget, "forget");
         this.queues = requireNonNull(queues, "queues");
     }
 
     /** Call once a minute. */
     public void clean() {
-        groups.removeUnused(group -> consumers.find(group).hasMembers())
-                .forEach(stats::removeGroup);
+        groups.removeUnused(group -> consumers.find(group).hasMembers()).forEach(forget);
         List<String> unused =
                 topics.table().topics().values().stream()
                         .filter(this::isUnusedRetryTopic)

@@ -6,6 +6,9 @@ import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.common.access.Action.GET;
 import static io.apogeemq.remoting.code.RequestCode.GET_GROWTH_PLANS;
 import static io.apogeemq.remoting.code.RequestCode.GET_PENDING_WORK;
+import static io.apogeemq.remoting.code.RequestCode.GET_SETTINGS;
+import static io.apogeemq.remoting.code.RequestCode.GET_UNFINISHED_WORK;
+import static io.apogeemq.remoting.code.RequestCode.PUT_SETTINGS;
 import static io.apogeemq.remoting.code.RequestCode.RECORD_GROWTH_STEP;
 
 import io.apogeemq.broker.core.Core;
@@ -13,6 +16,7 @@ import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.protocol.growth.Setting;
 
 /** Records the steps by which topics and brokers grow and shrink. */
 public final class GrowthFeature {
@@ -20,34 +24,50 @@ public final class GrowthFeature {
 
     public GrowthFeature(Core core, DelayFeature delays) {
         FeatureHost host = core.host();
+        String name = host.identity().brokerName();
         var plans =
                 PLANS.in(
                         host,
                         () ->
-                                GrowthPlans.open(
-                                        core.state().journal(),
-                                        core.topics().configs(),
-                                        host.live()));
+                                core.state()
+                                        .journal()
+                                        .open(
+                                                new GrowthPlans(
+                                                        core.topics().configs(),
+                                                        host.live(),
+                                                        name)));
+        core.holds(plans.name()).deletedWithTopic(plans::entriesForDeleted);
 
         var steps =
                 new StepProcessor(plans, core.state(), core.topics(), core.offsets(), host.store());
-        var pending =
-                host.onMaster(
-                        () ->
-                                new PendingWorkProcessor(
-                                        host.store(),
-                                        core.topics(),
-                                        core.groups(),
-                                        core.offsets().committed(),
-                                        core.stats().counters(),
-                                        new DelayedCount(host, delays.deliveries(), plans)));
-        host.serve(GET_GROWTH_PLANS, steps::list, Permission.cluster(GET), ADMIN, ANY_ROLE);
+        var held = host.onMaster(() -> new HoldingsProcessor(core, plans, delays.waiting()));
+        Permission looking = Permission.cluster(GET);
+        host.serve(GET_GROWTH_PLANS, steps::list, looking, ADMIN, ANY_ROLE);
         host.serve(RECORD_GROWTH_STEP, steps::record, Permission.SUPER_USER, ADMIN, MASTER);
         host.serve(
                 GET_PENDING_WORK,
-                pending.map(host::ifConfirmed),
-                Permission.cluster(GET),
+                held.map(it -> host.ifConfirmed(it::queues)),
+                looking,
                 ADMIN,
                 MASTER);
+        host.serve(
+                GET_UNFINISHED_WORK,
+                held.map(it -> host.ifConfirmed(it::unfinished)),
+                looking,
+                ADMIN,
+                MASTER);
+        host.serve(
+                PUT_SETTINGS,
+                held.map(it -> it::putSettings),
+                Permission.SUPER_USER,
+                ADMIN,
+                MASTER);
+        host.serve(
+                GET_SETTINGS,
+                (request, reply) ->
+                        reply.succeed(null, Setting.toJson(core.state().holdings().allSettings())),
+                looking,
+                ADMIN,
+                ANY_ROLE);
     }
 }

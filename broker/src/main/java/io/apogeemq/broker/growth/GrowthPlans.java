@@ -1,8 +1,8 @@
 package io.apogeemq.broker.growth;
 
 import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.state.Holdings;
 import io.apogeemq.broker.state.StateEntry;
-import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.state.StateTable;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.broker.topic.TopicDependent;
@@ -40,16 +40,13 @@ final class GrowthPlans implements StateTable, TopicDependent {
     private final Deque<GrowthPlan> ended = new ArrayDeque<>(); // the latest last
     private final TopicConfigs topics;
     private final LiveConfig live;
+    private final String brokerName;
 
-    private GrowthPlans(TopicConfigs topics, LiveConfig live) {
+    GrowthPlans(TopicConfigs topics, LiveConfig live, String brokerName) {
         this.topics = topics;
         this.live = live;
-    }
-
-    static GrowthPlans open(StateJournal journal, TopicConfigs topics, LiveConfig live) {
-        GrowthPlans plans = journal.open(new GrowthPlans(topics, live));
-        topics.addDependent(plans);
-        return plans;
+        this.brokerName = brokerName;
+        topics.addDependent(this);
     }
 
     Optional<GrowthPlan> find(String topic) {
@@ -61,13 +58,15 @@ final class GrowthPlans implements StateTable, TopicDependent {
         return ended.stream().filter(plan::isSameAs).mapToInt(GrowthPlan::step).max().orElse(0);
     }
 
-    /** When the topic was last changed by a plan that has closed it for writing; else 2^63-1. */
-    long closedSince(String topic) {
+    /** If a plan has closed the topic for writing, that was by its last step at the latest. */
+    Holdings.Scope scope(String topic) {
         boolean isClosed = topics.find(topic).filter(it -> !it.isWritable()).isPresent();
-        return find(topic)
-                .filter(plan -> isClosed)
-                .map(GrowthPlan::recordedMillis)
-                .orElse(Long.MAX_VALUE);
+        return new Holdings.Scope(
+                topic,
+                find(topic)
+                        .filter(plan -> isClosed)
+                        .map(GrowthPlan::recordedMillis)
+                        .orElse(Long.MAX_VALUE));
     }
 
     int size() {
@@ -123,12 +122,11 @@ final class GrowthPlans implements StateTable, TopicDependent {
     }
 
     @Override
-    public List<StateEntry> entriesFor(TopicConfig topic) {
-        return List.of();
+    public boolean isMirror(String topic) {
+        return find(topic).filter(it -> it.isMirrorOn(brokerName)).isPresent();
     }
 
-    @Override
-    public List<StateEntry> entriesForDeleted(String topic) {
+    List<StateEntry> entriesForDeleted(String topic) {
         return byTopic.containsKey(topic) ? List.of(removal(topic)) : List.of();
     }
 

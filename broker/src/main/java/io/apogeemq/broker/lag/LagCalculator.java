@@ -108,10 +108,18 @@ final class LagCalculator {
     private List<QueueLag> queues(String group, TopicConfig topic, WantedMessages.Counter counter) {
         boolean isOnline = consumers.find(group).hasMembers();
         List<QueueLag> queues = new ArrayList<>();
-        for (int queueId = 0; queueId < topic.readQueueNums(); queueId++) {
+        int readable = queuesThatCount(group, topic);
+        for (int queueId = 0; queueId < readable; queueId++) {
             queues.add(queue(group, topic.topicName(), queueId, isOnline, counter));
         }
         return queues;
+    }
+
+    /** A topic that moves is on two brokers, and so are its POP retries. */
+    private int queuesThatCount(String group, TopicConfig topic) {
+        return topics.isMirror(TopicMark.poppedTopic(group, topic.topicName()))
+                ? 0
+                : topic.readQueueNums();
     }
 
     private QueueLag queue(
@@ -193,7 +201,7 @@ final class LagCalculator {
 
     private long putOff(String group, TopicConfig topic) {
         long sum = 0;
-        for (int queueId = 0; queueId < topic.readQueueNums(); queueId++) {
+        for (int queueId = queuesThatCount(group, topic) - 1; queueId >= 0; queueId--) {
             sum +=
                     pops.standing(group, topic.topicName(), queueId)
                             .map(PopStanding::putOff)
@@ -269,9 +277,8 @@ final class LagCalculator {
         long oldest = 0;
         long oldestReady = 0;
         List<Long> behind = byQueue ? new ArrayList<>() : List.of();
-        for (int queueId = 0;
-                queueId < config.readQueueNums() && isWanted.getAsBoolean();
-                queueId++) {
+        int readable = queuesThatCount(group, config);
+        for (int queueId = 0; queueId < readable && isWanted.getAsBoolean(); queueId++) {
             var at = QueueStanding.of(offsets, store, group, topic, queueId);
             Open open = open(at, group, topic, queueId, isOnline, counter);
             long age = open.oldest < at.end() ? age(topic, queueId, open.oldest).orElse(0) : 0;

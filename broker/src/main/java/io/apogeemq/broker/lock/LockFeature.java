@@ -10,11 +10,13 @@ import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.LockKeeper;
 import io.apogeemq.broker.group.QueueLockProcessor;
+import io.apogeemq.common.topic.TopicName;
 
 /** Locks queues for orderly consumers. */
 public final class LockFeature {
     public LockFeature(Core core) {
         FeatureHost host = core.host();
+        core.holds(TopicName.QUEUE_LOCKS); // they end within a minute
         LockKeeper keeper = keeper(core);
         var locks =
                 new QueueLockProcessor(

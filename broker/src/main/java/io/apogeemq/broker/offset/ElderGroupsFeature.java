@@ -3,6 +3,7 @@ package io.apogeemq.broker.offset;
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.TopicRoutes;
+import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.topic.TopicChangeListener;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.topic.QueuePermission;
@@ -53,12 +54,14 @@ public final class ElderGroupsFeature implements TopicChangeListener {
     private CompletableFuture<?> round =
             CompletableFuture.completedFuture(null); // confined to the scheduler
 
-    public ElderGroupsFeature(FeatureHost host, TopicFeature topics, OffsetFeature offsets) {
+    public ElderGroupsFeature(
+            FeatureHost host, StateFeature state, TopicFeature topics, OffsetFeature offsets) {
         this.host = host;
         this.offsets = offsets.committed();
         this.routes = TopicRoutes.ofNameServers(host::nameServers, host.client());
         if (host.isMaster()) {
             host.onStart(() -> topics.configs().addListener(this));
+            state.holdings().forgetsTopic(pending::remove);
             host.every(ROUND, "groups of new topics", this::beginRound);
         }
     }
@@ -90,11 +93,6 @@ public final class ElderGroupsFeature implements TopicChangeListener {
         if (!starts.isEmpty()) {
             pending.put(topic, new Opened(topic, starts, 0, host.clock().nanoTime()));
         }
-    }
-
-    @Override
-    public void onDeleted(String topic) {
-        pending.remove(topic);
     }
 
     private void beginRound() {

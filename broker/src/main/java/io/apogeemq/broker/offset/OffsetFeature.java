@@ -35,11 +35,15 @@ import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.command.HeaderFields;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
+import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.MessageStore;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -118,9 +122,12 @@ public final class OffsetFeature {
                 Permission.topic(PUB, SUB, GET),
                 ADMIN,
                 ANY_ROLE);
-        groups.deleteWithGroup(
-                (group, withOffsets) ->
-                        withOffsets ? List.of(OffsetRow.removalOfGroup(group)) : List.of());
+        state.holdings()
+                .in(table.name())
+                .deletedWithTopic(topic -> List.of(OffsetRow.removalOfTopic(topic)))
+                .deletedWithGroup(
+                        (group, withOffsets) ->
+                                withOffsets ? List.of(OffsetRow.removalOfGroup(group)) : List.of());
         serveProgress(host, topics);
         serveResets(host, state, topics, groups);
     }
@@ -234,6 +241,18 @@ public final class OffsetFeature {
                 rights.requireTopic(topic, List.of(PUB, SUB, GET));
             }
         }
+    }
+
+    /** The part of each queue that a group has yet to consume; all of a queue without an offset. */
+    public List<CopyRange> unread(String group, TopicConfig config, MessageReads store) {
+        String topic = config.topicName();
+        List<CopyRange> ranges = new ArrayList<>();
+        for (int id = 0; id < Math.max(config.readQueueNums(), config.writeQueueNums()); id++) {
+            long end = store.nextOffset(topic, id);
+            long from = Math.max(store.minOffset(topic, id), committed.committed(group, topic, id));
+            ranges.add(new CopyRange(id, Math.min(from, end), end));
+        }
+        return ranges;
     }
 
     public OffsetTable table() {

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a change of a topic means for offsets. A deleted topic loses them. New queues get one for each group of the topic while
+ * What a change of a topic means for offsets.  New queues get one for each group of the topic while
  * they are empty: without it a stopped group would count as new there, and could start at the end.
  */
 public final class TopicOffsets implements TopicDependent {
@@ -27,11 +27,6 @@ public final class TopicOffsets implements TopicDependent {
                 .filter(row -> !row.cells().isEmpty())
                 .map(OffsetRow::toEntry)
                 .toList();
-    }
-
-    @Override
-    public List<StateEntry> entriesForDeleted(String topic) {
-        return List.of(OffsetRow.removalOfTopic(topic));
     }
 
     private OffsetRow startsInEmptyQueues(String group, TopicConfig topic) {

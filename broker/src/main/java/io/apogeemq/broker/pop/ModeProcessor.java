@@ -7,12 +7,16 @@ import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.pop.RequestMode;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestRefused;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +27,11 @@ import org.slf4j.LoggerFactory;
  * <p>Threads: the admin executor; a change is answered when it is confirmed.
  */
 final class ModeProcessor implements RequestProcessor {
+    static final String KIND = "consume mode";
+
     private static final Logger log = LoggerFactory.getLogger(ModeProcessor.class);
+
+    private static final Pattern VALUE = Pattern.compile("(PULL|POP) (-?\\d{1,10})");
 
     private final StateFeature state;
     private final TopicConfigs topics;
@@ -46,13 +54,42 @@ final class ModeProcessor implements RequestProcessor {
 
     @Override
     public void process(RemotingCommand request, Reply reply) {
-        RequestMode mode = RequestMode.fromJson(request.bodyBytes());
+        set(RequestMode.fromJson(request.bodyBytes()), true, reply);
+        state.confirmations().answer(reply);
+    }
+
+    Stream<Setting> settings() {
+        return groups.modes().all().all().stream()
+                .map(
+                        it ->
+                                new Setting(
+                                        KIND,
+                                        it.topic(),
+                                        it.consumerGroup(),
+                                        it.mode() + " " + it.popShareQueueNum()));
+    }
+
+    void set(Setting setting, Reply reply) {
+        Matcher value = VALUE.matcher(setting.value());
+        if (!value.matches() || TopicName.problem(setting.topic()).isPresent()) {
+            throw new RequestRefused(
+                    ResponseCode.INVALID_PARAMETER,
+                    "the "
+                            + setting.name()
+                            + " needs a topic, and a value like 'POP 0' or 'PULL 0'");
+        }
+        var mode = RequestMode.Mode.valueOf(value.group(1));
+        int sharers = (int) Long.parseLong(value.group(2));
+        set(new RequestMode(setting.topic(), setting.group(), mode, sharers), false, reply);
+    }
+
+    private void set(RequestMode mode, boolean needsTopic, Reply reply) {
         String group = mode.consumerGroup();
         state.confirmations().requireReplicas();
         state.journal()
                 .change(
                         () -> {
-                            check(mode, reply);
+                            check(mode, needsTopic, reply);
                             return List.of(ConsumeModes.entry(mode));
                         });
         if (mode.mode() == RequestMode.Mode.PULL) {
@@ -69,10 +106,9 @@ final class ModeProcessor implements RequestProcessor {
                 mode.topic(),
                 mode.mode(),
                 mode.popShareQueueNum());
-        state.confirmations().answer(reply);
     }
 
-    private void check(RequestMode mode, Reply reply) {
+    private void check(RequestMode mode, boolean needsTopic, Reply reply) {
         if (TopicName.isRetry(mode.topic())) {
             throw new RequestRefused(
                     ResponseCode.NO_PERMISSION,
@@ -80,7 +116,7 @@ final class ModeProcessor implements RequestProcessor {
                             + mode.topic()
                             + "' has no mode: name the topic that the group consumes");
         }
-        if (topics.find(mode.topic()).isEmpty()) {
+        if (needsTopic && topics.find(mode.topic()).isEmpty()) {
             throw new RequestRefused(
                     ResponseCode.TOPIC_NOT_EXIST,
                     "topic[" + mode.topic() + "] not exist: create it (mqadmin updateTopic)");
@@ -92,7 +128,7 @@ final class ModeProcessor implements RequestProcessor {
                             + mode.consumerGroup()
                             + "] does not exist, create it (mqadmin updateSubGroup)");
         }
-        if (!reply.rights().isSuperUser()) {
+        if (needsTopic && !reply.rights().isSuperUser()) {
             groups.configs()
                     .charges()
                     .popping(mode.consumerGroup(), topics.find(mode.topic()).orElseThrow(), reply);

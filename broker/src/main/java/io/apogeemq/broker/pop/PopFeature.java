@@ -123,9 +123,7 @@ public final class PopFeature {
                 LEASES.in(
                         host, () -> journal.open(new LeaseTable(journal, core.offsets().table())));
         retries = new PopRetryTopics(topics, core.groups().configs(), offsets);
-        if (!host.hasPredecessor()) {
-            topics.addDependent(retries);
-        }
+
         modes = core.groups().modes();
         consumers = core.groups().consumers();
         topicFeature = core.topics();
@@ -140,10 +138,21 @@ public final class PopFeature {
         clock = host.clock();
         serving = host.onMaster(() -> lead(core, delays, flow, pulls));
         core.stats().addStatusRows(this::statusRows);
-        core.groups().deleteWithGroup(this::entriesForDeletedGroup);
 
         var receipts = new ReceiptProcessor(popped, topics, host.store(), clock);
         var setMode = new ModeProcessor(core.state(), topics, core.groups(), popped, table);
+        // Leases end with their topic or group, and the committed offset stays behind them.
+        core.holds(table.name(), modes.name())
+                .settings(ModeProcessor.KIND, setMode::settings, setMode::set)
+                .work(
+                        scope ->
+                                retries.work(
+                                        scope,
+                                        (group, it) ->
+                                                core.offsets().unread(group, it, host.store())))
+                .companions(retries::deletedWith)
+                .deletedWithTopic(modes::entriesForDeleted)
+                .deletedWithGroup(this::entriesForDeletedGroup);
         Optional<NotificationProcessor> watching = serving.map(Serving::notifications);
         host.serve(POP_MESSAGE, serving.map(Serving::pops), Permission.consuming(), IO, MASTER);
         host.serve(ACK_MESSAGE, receipts::acknowledge, RECEIPT, IO, MASTER);
@@ -269,14 +278,23 @@ public final class PopFeature {
 
     /**
      * The topic from which a group pops the retries of a topic, created if missing; empty if it pulls them.
+     * If nobody can pop the topic here, that is the topic itself, which takes no message.
      *
      * @param wasPopped whether the group has popped the message, which tells while it is offline
      */
     public Optional<String> retryTopicForRedrive(String group, String topic, boolean wasPopped) {
         boolean pops =
-                topicFeature.configs().find(topic).isPresent()
+                !topic.isEmpty()
                         && !modes.is(group, topic, RequestMode.Mode.PULL)
                         && (isPopping(group, topic) || (wasPopped && !pullsRetries(group)));
+        if (pops
+                && topicFeature
+                        .configs()
+                        .find(topic)
+                        .filter(it -> it.isReadable() || it.isWritable())
+                        .isEmpty()) {
+            return pullsRetries(group) ? Optional.empty() : Optional.of(topic);
+        }
         return serving.filter(it -> pops)
                 .flatMap(it -> it.redelivery.retryTopic(popped.findOrAdd(group, topic)));
     }

@@ -2,13 +2,16 @@ package io.apogeemq.broker.pop;
 
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.offset.ConsumerOffsets;
-import io.apogeemq.broker.state.StateEntry;
+import io.apogeemq.broker.state.Holdings;
 import io.apogeemq.broker.topic.TopicConfigs;
-import io.apogeemq.broker.topic.TopicDependent;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
+import io.apogeemq.remoting.protocol.growth.Work;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -17,7 +20,7 @@ import java.util.stream.Stream;
  *
  * <p>Threads: safe for any thread; does not block.
  */
-final class PopRetryTopics implements TopicDependent {
+final class PopRetryTopics {
 
     private final TopicConfigs topics;
     private final GroupConfigs groups;
@@ -48,17 +51,33 @@ final class PopRetryTopics implements TopicDependent {
         return offsets.committed(group, retryTopic, 0) != ConsumerOffsets.NO_OFFSET;
     }
 
-    @Override
-    public List<StateEntry> entriesFor(TopicConfig topic) {
-        return List.of();
-    }
-
     /** A topic of the same name would get the retries of the deleted one. */
-    @Override
-    public List<String> deletedWith(String topic) {
+    List<String> deletedWith(String topic) {
         return offsets.groupsOf(topic).stream()
                 .flatMap(group -> of(group, topic).stream())
                 .toList();
+    }
+
+    /** Retries are popped where their topic is. A whole broker's are consumed there, like any messages. */
+    Stream<Work> work(
+            Holdings.Scope scope, BiFunction<String, TopicConfig, List<CopyRange>> unread) {
+        List<Work> work = new ArrayList<>();
+        for (String group : offsets.groupsOf(scope.topic())) {
+            for (TopicMark mark : List.of(TopicMark.RETRY_V1, TopicMark.RETRY_V2)) {
+                String name = mark.storedTopic(group, scope.topic());
+                topics.find(name)
+                        .filter(it -> hasOffset(name, group) || offsets.groupsOf(name).isEmpty())
+                        .ifPresent(
+                                it ->
+                                        work.add(
+                                                Work.carried(
+                                                        name,
+                                                        group,
+                                                        unread.apply(group, it),
+                                                        List.of())));
+            }
+        }
+        return work.stream();
     }
 
     /** The existing retry topics of a group. */

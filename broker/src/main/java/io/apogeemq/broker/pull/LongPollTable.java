@@ -1,10 +1,8 @@
 package io.apogeemq.broker.pull;
 
-import io.apogeemq.broker.topic.TopicChangeListener;
 import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.budget.Refusal;
-import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.dispatch.ArrivalListener;
@@ -37,7 +35,7 @@ import java.util.stream.Stream;
  * <p>Threads: {@link #onArrival} on the dispatch thread; {@link #park} and {@link #connectionClosed} on
  * the connection's io thread; {@link #wakeGroup}, {@link #release} and {@link #close} on any.
  */
-public final class LongPollTable implements ArrivalListener, TopicChangeListener, AutoCloseable {
+public final class LongPollTable implements ArrivalListener, AutoCloseable {
     /** Callbacks of a waiting pull. */
     interface Continuation {
         /** Whether a message exists at the requested offset by now, or the group was reset. */
@@ -367,12 +365,6 @@ public final class LongPollTable implements ArrivalListener, TopicChangeListener
         }
     }
 
-    @Override
-    public void onChanged(List<TopicConfig> topics) {
-        // topic settings are checked for each pull
-    }
-
-    @Override
     public void onDeleted(String topic) {
         resumeAll(shared(topic));
         TopicWaits waits = byTopic.remove(topic);

@@ -25,7 +25,7 @@ public final class PullFeature {
         FeatureHost host = core.host();
         OffsetFeature offsets = core.offsets();
         longPolls = new LongPollTable(config.get());
-        core.topics().configs().addListener(longPolls);
+        core.holds().forgetsTopic(longPolls::onDeleted);
         host.onDisconnect(longPolls::connectionClosed);
         flow.reads().onChange(longPolls::release);
         offsets.afterReset(longPolls::wakeGroup);

@@ -7,11 +7,13 @@ import static io.apogeemq.remoting.code.RequestCode.CONSUMER_SEND_MSG_BACK;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.common.topic.TopicName;
 
 /** Takes back the messages that a consumer could not process. */
 public final class RetryFeature {
     public RetryFeature(Core core, DelayFeature delays) {
         FeatureHost host = core.host();
+        core.holds(TopicName.RETRY_PREFIX); // consumed where they are, like any other topic
         var sendBack =
                 host.onMaster(
                         () ->

@@ -113,7 +113,7 @@ public final class SendFeature {
         host.onStop("de-duplication", deduplicator);
         host.onStart(deduplicator::start);
         host.every(DEDUP_WARNING_INTERVAL, "de-duplication", deduplicator::warnIfFull);
-        topics.onDeleted(deduplicator::forget);
+        core.holds().forgetsTopic(deduplicator::forget);
         core.stats().addStatusRows(deduplicator::statusRows);
         return deduplicator;
     }

@@ -4,6 +4,7 @@ import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Lasting;
+import io.apogeemq.common.topic.TopicName;
 import java.time.Duration;
 
 /** The journal of a broker. Comes before all features with tables, so that it saves their last changes. */
@@ -12,6 +13,7 @@ public final class StateFeature {
 
     private final StateJournal journal;
     private final Confirmations confirmations;
+    private final Holdings holdings = new Holdings().in(TopicName.BROKER_STATE);
 
     public StateFeature(FeatureHost host, Confirmations confirmations) {
         this.confirmations = confirmations;
@@ -43,6 +45,10 @@ public final class StateFeature {
 
     public StateJournal journal() {
         return journal;
+    }
+
+    public Holdings holdings() {
+        return holdings;
     }
 
     /** For requests that only a master serves. */

@@ -1,6 +1,7 @@
 package io.apogeemq.broker.stats;
 
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.state.StateFeature;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -15,8 +16,9 @@ public final class StatsFeature {
     private final BrokerStats counters;
     private final List<Supplier<Map<String, String>>> statusRows = new CopyOnWriteArrayList<>();
 
-    public StatsFeature(FeatureHost host, BrokerStats counters) {
+    public StatsFeature(FeatureHost host, StateFeature state, BrokerStats counters) {
         this.counters = counters;
+        state.holdings().forgetsTopic(counters::removeTopic).forgetsGroup(counters::removeGroup);
         host.timeRequests(counters.latencies().requests());
         host.every(SAMPLE_INTERVAL, "statistics", counters::sample);
     }

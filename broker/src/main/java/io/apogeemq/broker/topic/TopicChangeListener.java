@@ -8,8 +8,8 @@ public interface TopicChangeListener {
     /** Topics were created or changed. */
     void onChanged(List<TopicConfig> topics);
 
-    /** A topic was deleted. */
-    void onDeleted(String topic);
+    /** A topic was deleted. What a feature forgets then, it declares in its holdings. */
+    default void onDeleted(String topic) {}
 
     /** The routes of all topics have changed, but not their settings. */
     default void onRoutesChanged() {}

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.topic;
 
+import io.apogeemq.broker.state.Holdings;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.state.StateTable;
@@ -22,8 +23,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The topics of this broker and the version of the table; stored in {@code config/topics.json}.
@@ -44,6 +45,7 @@ public final class TopicConfigs implements StateTable {
     private final Clock clock;
     private final List<TopicChangeListener> listeners = new CopyOnWriteArrayList<>();
     private final List<TopicDependent> dependents = new CopyOnWriteArrayList<>();
+    private volatile Holdings holdings = new Holdings(); // of the current role
     private volatile boolean wasComplete;
     private volatile boolean isReadOnlyInRoutes;
     private volatile DataVersion version = DataVersion.NONE; // written after the topics
@@ -92,6 +94,11 @@ public final class TopicConfigs implements StateTable {
                                 "", "its permission is " + QueuePermission.text(topic.perm()), ""));
     }
 
+    /** Whether a move has these queues on two brokers, and the groups' offsets count on the other. */
+    public boolean isMirror(String topic) {
+        return dependents.stream().anyMatch(it -> it.isMirror(topic));
+    }
+
     /** All topics, at least as new as the version that comes with them. */
     public TopicConfigTable table() {
         return TopicConfigTable.of(version, new TreeMap<>(topics).values());
@@ -111,8 +118,9 @@ public final class TopicConfigs implements StateTable {
         listeners.add(listener);
     }
 
-    /** Forgets the listeners of a role that has ended. */
-    void dropListeners() {
+    /** Forgets the listeners of the role before. */
+    void beginRole(Holdings ofRole) {
+        holdings = ofRole;
         listeners.clear();
     }
 
@@ -137,6 +145,11 @@ public final class TopicConfigs implements StateTable {
                     wanted.forEach(this::checkChange);
                     return entriesFor(wanted);
                 });
+    }
+
+    /** Changes a topic if it exists; no step of a plan comes in between. */
+    void update(String topic, UnaryOperator<TopicConfig> change) {
+        journal.change(() -> entriesFor(find(topic).map(change).stream().toList()));
     }
 
     private void checkChange(TopicConfig wanted) {
@@ -172,17 +185,14 @@ public final class TopicConfigs implements StateTable {
 
     /** A topic, and those that exist only for it. */
     List<String> withCompanions(String topic) {
-        return Stream.concat(
-                        Stream.of(topic),
-                        dependents.stream().flatMap(it -> it.deletedWith(topic).stream()))
-                .toList();
+        return holdings.withCompanions(topic);
     }
 
     List<StateEntry> entriesForDeleted(Collection<String> unwanted) {
         List<StateEntry> entries = new ArrayList<>();
         for (String topic : unwanted) {
             entries.add(StateEntry.removal(NAME, topic));
-            dependents.forEach(it -> entries.addAll(it.entriesForDeleted(topic)));
+            entries.addAll(holdings.deletingTopic(topic));
         }
         return entries;
     }
@@ -315,6 +325,7 @@ public final class TopicConfigs implements StateTable {
         if (!changed.isEmpty() || !deleted.isEmpty()) {
             nextVersion(version.stateVersion());
         }
+        deleted.forEach(holdings::topicDeleted);
         for (TopicChangeListener listener : listeners) {
             if (!changed.isEmpty()) {
                 listener.onChanged(changed);

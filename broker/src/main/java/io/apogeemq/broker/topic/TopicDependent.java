@@ -21,15 +21,12 @@ public interface TopicDependent {
     }
 
     /** Its entries for a topic that is created or changed; may refuse that. */
-    List<StateEntry> entriesFor(TopicConfig topic);
-
-    /** The topics that an administrator deletes together with this one. */
-    default List<String> deletedWith(String topic) {
+    default List<StateEntry> entriesFor(TopicConfig topic) {
         return List.of();
     }
 
-    /** Its entries for a topic that is deleted. */
-    default List<StateEntry> entriesForDeleted(String topic) {
-        return List.of();
+    /** Whether the topic's queues here only mirror those of another broker. Any thread asks. */
+    default boolean isMirror(String topic) {
+        return false;
     }
 }

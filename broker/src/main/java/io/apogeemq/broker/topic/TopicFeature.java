@@ -27,12 +27,12 @@ import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.topic.TopicConfigList;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageStore;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The topics of a broker. */
@@ -69,9 +69,7 @@ public final class TopicFeature {
         system = new SystemTopics(host.identity(), rules);
         configs = CONFIGS.in(host, () -> TopicConfigs.open(state.journal(), host.clock()));
         deletions = DELETIONS.in(host, () -> TopicDeletions.open(state.journal(), configs, store));
-        if (host.hasPredecessor()) {
-            configs.dropListeners();
-        }
+        configs.beginRole(state.holdings());
         if (!host.hasPredecessor()
                 && (!configs.wasComplete() || !store.damage().skippedRanges().isEmpty())) {
             configs.addMissing(LostTopics.of(store, configs, deletions::isPending));
@@ -86,7 +84,6 @@ public final class TopicFeature {
         if (isPromoted || !host.hasPredecessor()) {
             configs.addMissing(system.initial(host.live().autoCreateTopics()));
         }
-        onDeleted(stats.counters()::removeTopic);
 
         topics =
                 new TopicProcessor(
@@ -99,6 +96,10 @@ public final class TopicFeature {
                         stats.counters(),
                         host.identity().brokerName(),
                         registered);
+        state.holdings()
+                .in(configs.name(), deletions.name())
+                .settings(
+                        Setting.TOPIC, topics::attributes, (it, reply) -> topics.setAttributes(it));
         host.serve(
                 UPDATE_AND_CREATE_TOPIC,
                 topics::createOrUpdate,
@@ -161,19 +162,5 @@ public final class TopicFeature {
     /** Answers when all changes so far are confirmed, and known to the name servers. */
     public void answerWhenRegistered(Reply reply) {
         topics.answerWhenRegistered(reply);
-    }
-
-    /** Lets a feature forget what it knows about a deleted topic. */
-    public void onDeleted(Consumer<String> forget) {
-        configs.addListener(
-                new TopicChangeListener() {
-                    @Override
-                    public void onChanged(List<TopicConfig> changed) {}
-
-                    @Override
-                    public void onDeleted(String topic) {
-                        forget.accept(topic);
-                    }
-                });
     }
 }

@@ -11,6 +11,8 @@ import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.namesrv.TopicList;
 import io.apogeemq.remoting.protocol.topic.CreateTopicRequestHeader;
 import io.apogeemq.remoting.protocol.topic.GetAllTopicConfigResponseHeader;
@@ -34,6 +36,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -116,6 +120,33 @@ public final class TopicProcessor {
         answerWhenRegistered(confirmations.confirm(), reply);
     }
 
+    Stream<Setting> attributes() {
+        return topics.table().topics().values().stream()
+                .filter(it -> !systemTopics.contains(it.topicName()))
+                .map(it -> new Setting(Setting.TOPIC, it.topicName(), "", text(it.attributes())));
+    }
+
+    private static String text(Map<String, String> attributes) {
+        return attributes.isEmpty()
+                ? ""
+                : WireJson.text(
+                        out -> out.beginObject().texts("attributes", attributes).endObject());
+    }
+
+    /** A topic that does not exist yet is created with them. */
+    void setAttributes(Setting setting) {
+        if (!setting.isDefault()) {
+            Map<String, String> added =
+                    adding(WireJson.object(setting.value()).requireObject("attributes").toTexts());
+            topics.update(setting.topic(), present -> checked(present, added));
+        }
+    }
+
+    private static Map<String, String> adding(Map<String, String> attributes) {
+        return attributes.keySet().stream()
+                .collect(Collectors.toMap(it -> "+" + it, attributes::get));
+    }
+
     /** See {@link TopicFeature#entriesForQueues}. */
     List<StateEntry> entriesForQueues(TopicConfig wanted) {
         Optional<TopicConfig> present = topics.find(wanted.topicName());
@@ -123,10 +154,7 @@ public final class TopicProcessor {
                 present.orElse(wanted)
                         .withQueueNums(wanted.readQueueNums(), wanted.writeQueueNums())
                         .withPerm(wanted.perm());
-        Map<String, String> attributes = new TreeMap<>();
-        if (present.isEmpty()) {
-            wanted.attributes().forEach((name, value) -> attributes.put("+" + name, value));
-        }
+        Map<String, String> attributes = present.isEmpty() ? adding(wanted.attributes()) : Map.of();
         return topics.entriesFor(List.of(checked(changed, attributes)));
     }
 

@@ -1,9 +1,13 @@
 package io.apogeemq.broker.transaction;
 
 import io.apogeemq.broker.ack.AckPolicy;
+import io.apogeemq.broker.delay.DelayedCount;
 import io.apogeemq.broker.redelivery.Copy;
 import io.apogeemq.broker.redelivery.MessageCopier;
 import io.apogeemq.broker.redelivery.SourceRecord;
+import io.apogeemq.broker.state.Holdings;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
@@ -11,6 +15,7 @@ import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.ResumeCheckHalfMessageRequestHeader;
+import io.apogeemq.remoting.protocol.growth.Work;
 import io.apogeemq.remoting.protocol.transaction.ListTransactionsRequestHeader;
 import io.apogeemq.remoting.protocol.transaction.OpenTransaction;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
@@ -19,11 +24,13 @@ import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.file.MappedSlice;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +44,8 @@ public final class TransactionAdmin {
     private static final Logger log = LoggerFactory.getLogger(TransactionAdmin.class);
 
     private static final int MOST_PER_ANSWER = 1000;
+
+    private static final Duration READ_TIME = Duration.ofSeconds(1);
 
     private final HalfMessages halves;
     private final HalfReader reader;
@@ -70,6 +79,32 @@ public final class TransactionAdmin {
         }
         OpenTransactionList list = new OpenTransactionList(halves.openCount(), found, next);
         reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, list.toJson()));
+    }
+
+    /** One that can't be read in time counts. */
+    Stream<Work> work(Holdings.Scope scope, DelayedCount waiting, Clock clock) {
+        Deadline deadline = Deadline.after(READ_TIME, clock);
+        List<String> topics = new ArrayList<>();
+        long unread = 0;
+        for (long next = halves.nextOpen(0);
+                next != HalfMessages.NONE;
+                next = halves.nextOpen(next + 1)) {
+            if (scope.isAll()
+                    || deadline.hasPassed()
+                    || reader.read(next, it -> topics.add(it.record().addressedTopic()))
+                            != HalfReader.Result.FOUND) {
+                unread++;
+            }
+        }
+        long open = unread + topics.stream().filter(scope::has).count();
+        String exhausted = TopicName.TRANSACTION_CHECK_EXHAUSTED;
+        long givenUp = waiting.count(exhausted, 0, 0, scope.topic(), Long.MAX_VALUE, deadline);
+        return Stream.of(
+                Work.of(Work.Fate.AWAITED, open, open + " transactions are open"),
+                Work.of(
+                        Work.Fate.LEFT,
+                        givenUp,
+                        givenUp + " transactions that were given up, in " + exhausted));
     }
 
     private OpenTransaction describe(HalfRecord half) {

@@ -18,6 +18,7 @@ import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.send.OpenTransactions;
 import io.apogeemq.broker.stats.StatsFeature;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Permission;
 import java.util.Optional;
 
@@ -38,6 +39,13 @@ public final class TransactionFeature {
                                         core.stats(),
                                         core.acks()));
         var admin = transactions.map(Transactions::admin);
+        admin.ifPresent(
+                it ->
+                        core.holds(
+                                        TopicName.TRANSACTION_HALF,
+                                        TopicName.TRANSACTION_OP,
+                                        TopicName.TRANSACTION_CHECK_EXHAUSTED)
+                                .work(scope -> it.work(scope, delays.waiting(), host.clock())));
         host.serve(
                 END_TRANSACTION,
                 transactions.map(Transactions::processor),

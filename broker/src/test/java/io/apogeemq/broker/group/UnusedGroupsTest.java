@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.apogeemq.broker.state.JournalFixture;
 import io.apogeemq.broker.state.StateJournal;
-import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.topic.QueuePermission;
@@ -45,7 +44,7 @@ class UnusedGroupsTest {
                         groups,
                         new ConsumerGroups(Duration.ofMinutes(2), clock, group -> {}),
                         topics,
-                        new BrokerStats("C", clock),
+                        group -> {},
                         (topic, queueId) -> topic.equals("%RETRY%failing"));
         for (String group : List.of("idle", "failing")) {
             groups.findOrCreate(group);

@@ -7,7 +7,9 @@ import io.apogeemq.remoting.protocol.growth.GrowthPlanList;
 import io.apogeemq.remoting.protocol.growth.GrowthStep;
 import io.apogeemq.remoting.protocol.growth.PendingWork;
 import io.apogeemq.remoting.protocol.growth.PendingWorkRequestHeader;
+import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.growth.TopicWork;
+import io.apogeemq.remoting.protocol.growth.Work;
 import io.apogeemq.remoting.protocol.timer.WaitingTimerList;
 import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
@@ -91,14 +93,43 @@ public final class Growth {
         return all;
     }
 
+    /** The settings of all topics and groups of a broker. */
+    public List<Setting> settings(String brokerAddress) {
+        return calls.ask("the list of settings", brokerAddress, RequestCode.GET_SETTINGS)
+                .as(Setting::listOf);
+    }
+
+    /** Sets them one after the other. Can be repeated. */
+    public void putSettings(String masterAddress, List<Setting> settings) {
+        calls.ask(
+                "a change of settings",
+                masterAddress,
+                RequestCode.PUT_SETTINGS,
+                Setting.toJson(settings));
+    }
+
+    /**
+     * Call before asking for the ends of the queues: a message that is delivered meanwhile is then
+     * counted there.
+     *
+     * @param topic empty: all that the broker holds
+     */
+    public List<Work> unfinished(String masterAddress, String topic) {
+        return calls.ask(
+                        "the unfinished work",
+                        masterAddress,
+                        RequestCode.GET_UNFINISHED_WORK,
+                        new TopicHeader(topic))
+                .as(Work::listOf);
+    }
+
     /** Number of messages that a broker has taken since its start. */
     public long sends(String masterAddress) {
         return counters(masterAddress, "", PendingWorkRequestHeader.NO_DELAYED).sends();
     }
 
     /**
-     * Call before asking for the ends of the queues: a message that is delivered meanwhile is then
-     * counted there.
+     * A part of {@link #unfinished}, which brokers of earlier releases tell too.
      *
      * @param topic empty: all
      */

@@ -611,6 +611,15 @@ public final class RequestCode {
     /** Admin tool to master: what still arrives or waits, for a topic or for all. */
     public static final int GET_PENDING_WORK = 30_072;
 
+    /** Admin tool to broker: the settings of all its topics and groups, of every feature. */
+    public static final int GET_SETTINGS = 30_073;
+
+    /** Admin tool to master: take settings that another broker has listed. */
+    public static final int PUT_SETTINGS = 30_074;
+
+    /** Admin tool to master: what its features have yet to finish, for a topic or for all. */
+    public static final int GET_UNFINISHED_WORK = 30_075;
+
     /** Admin tool to broker: members and locks of a group, and what holds its reads back. */
     public static final int INSPECT_GROUP = 30_085;
 

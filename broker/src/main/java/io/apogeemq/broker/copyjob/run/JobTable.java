@@ -1,21 +1,23 @@
 package io.apogeemq.broker.copyjob.run;
 
+import io.apogeemq.broker.state.Holdings;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateTable;
-import io.apogeemq.broker.topic.TopicDependent;
-import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.protocol.growth.Work;
 import io.apogeemq.store.MessageReads;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The recorded copy jobs of a broker, by name. Each has two keys in the journal, so that an administrator and the running job
@@ -23,7 +25,7 @@ import java.util.function.Consumer;
  *
  * <p>Threads: changed under the lock of the journal; any thread reads.
  */
-public final class JobTable implements StateTable, TopicDependent {
+public final class JobTable implements StateTable {
     private static final String NAME = "copyJobs";
     private static final String SPEC = "spec/";
     private static final String PROGRESS = "progress/";
@@ -72,13 +74,36 @@ public final class JobTable implements StateTable, TopicDependent {
         return StateEntry.removal(NAME, SPEC + job.name());
     }
 
-    @Override
-    public List<StateEntry> entriesFor(TopicConfig topic) {
-        return List.of();
+    /** The jobs that read or write a topic. A group may have been moved past what they have yet to copy. */
+    public Stream<Work> work(Holdings.Scope scope, MessageReads store, String brokerName) {
+        List<Work> work = new ArrayList<>();
+        for (Job job : all()) {
+            CopyOrder order = job.spec().order();
+            if (!scope.has(order.sourceTopic()) && !scope.has(order.targetTopic())) {
+                continue;
+            }
+            long left = job.status().remaining();
+            if (!job.hasEnded()) {
+                String words =
+                        job.isRedrive()
+                                ? "a redrive of '" + order.sourceTopic() + "' is running"
+                                : "copy job '" + job.name() + "' has not ended (see copyJobs)";
+                work.add(Work.of(Work.Fate.AWAITED, Math.max(1, left), words));
+            } else if (!job.isRedrive()
+                    && order.sourceBroker().equals(brokerName)
+                    && SourceQueues.oldestOf(
+                                    store, order.sourceTopic(), job.progress().uncopied(order))
+                            != Long.MAX_VALUE) {
+                String words =
+                        "copy job '%s' was stopped with %d messages to go: run its command again, or give them up with copyJobs --forget"
+                                .formatted(job.name(), left);
+                work.add(Work.of(Work.Fate.AWAITED, left, words));
+            }
+        }
+        return work.stream();
     }
 
     /** An ended job goes with its copies, so that the same order can fill a new topic of that name. */
-    @Override
     public List<StateEntry> entriesForDeleted(String topic) {
         return all().stream()
                 .filter(

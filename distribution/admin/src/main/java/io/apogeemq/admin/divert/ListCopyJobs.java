@@ -25,6 +25,9 @@ public final class ListCopyJobs {
         changes.addOption(OptionTexts.value("x", "stop", "stop the job of this name"));
         changes.addOption(
                 OptionTexts.value(
+                        "forget", "give up what the stopped job of this name has not copied"));
+        changes.addOption(
+                OptionTexts.value(
                         "release",
                         "keep no log for the job of this name, whose own broker is gone"));
         return new Command(
@@ -42,16 +45,17 @@ public final class ListCopyJobs {
         Arguments arguments = call.arguments();
         String address = arguments.require("brokerAddr");
         CopyJobs jobs = call.admin().copyJobs();
-        arguments.text("stop").ifPresent(name -> stop(jobs, address, name));
+        arguments.text("stop").ifPresent(name -> jobs.stop(address, known(jobs, address, name)));
+        arguments
+                .text("forget")
+                .ifPresent(name -> jobs.forget(address, known(jobs, address, name)));
         arguments.text("release").ifPresent(name -> release(jobs, address, name));
         var all = new CopyJobList(jobs.list(address), jobs.holds(address));
         call.answer(all, out -> print(all, out));
     }
 
-    private static void stop(CopyJobs jobs, String address, String name) {
-        if (jobs.stop(address, name).isEmpty()) {
-            throw unknown("job", name);
-        }
+    private static String known(CopyJobs jobs, String address, String name) {
+        return jobs.status(address, name).orElseThrow(() -> unknown("job", name)).order().name();
     }
 
     private static void release(CopyJobs jobs, String address, String name) {

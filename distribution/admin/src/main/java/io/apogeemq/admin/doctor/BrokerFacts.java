@@ -3,20 +3,27 @@ package io.apogeemq.admin.doctor;
 import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What one broker answered. Slaves are not asked for transactions, but all for the rest. Immutable. */
+/**
+ * What one broker answered. Slaves are not asked for transactions. Immutable.
+ *
+ * @param declared the settings of its topics and groups, if there are masters to compare
+ */
 record BrokerFacts(
         BrokerNode node,
         Asked<StatusRows> status,
         Asked<Map<String, String>> settings,
         Asked<HaStatus> replication,
         Optional<Asked<OpenTransactionList>> transactions,
-        Asked<BrokerInspection> inspection) {
+        Asked<BrokerInspection> inspection,
+        Optional<Asked<List<Setting>>> declared) {
 
     About about() {
         return About.broker(node.brokerName(), node.address());

@@ -10,6 +10,7 @@ import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
+import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
@@ -58,7 +59,8 @@ final class ClusterSurvey {
                                     it -> it.then(() -> inspections.brokersAt(it.server()))));
             topics = withoutRecentChanges(topics, topics(registry.reachable()));
         }
-        List<BrokerFacts> brokers = fanout.each(registry.brokers(), this::broker);
+        boolean hasSeveral = registry.brokers().stream().filter(BrokerNode::isMaster).count() > 1;
+        List<BrokerFacts> brokers = fanout.each(registry.brokers(), it -> broker(it, hasSeveral));
         List<ControllerFacts> controllers = controllers(brokers);
         var guards = new AccessSurvey(admin, inspections, fanout);
         List<AccessFacts> access = guards.access(registry, brokers, controllers);
@@ -101,7 +103,7 @@ final class ClusterSurvey {
                 .toList();
     }
 
-    private BrokerFacts broker(BrokerNode node) {
+    private BrokerFacts broker(BrokerNode node, boolean hasOtherMasters) {
         String address = node.address();
         Asked<Map<String, String>> settings =
                 Asked.of(address, () -> admin.cluster().brokerConfig(address));
@@ -120,7 +122,12 @@ final class ClusterSurvey {
                                                                         address,
                                                                         0,
                                                                         OLDEST_TRANSACTIONS)));
-        return new BrokerFacts(node, status, settings, replication, transactions, inspection);
+        Optional<Asked<List<Setting>>> declared =
+                transactions
+                        .filter(it -> hasOtherMasters)
+                        .map(it -> it.then(() -> admin.growth().settings(address)));
+        return new BrokerFacts(
+                node, status, settings, replication, transactions, inspection, declared);
     }
 
     private StatusRows status(String address) {

@@ -23,6 +23,7 @@ public final class Doctor {
                     new RefusedSends(),
                     new SlavesOutOfSync(),
                     new UnlikeSettings(),
+                    new MissingSettings(),
                     new OpenAccess(),
                     new UnlikeAccess(),
                     new UnlikeUsers(),

@@ -66,7 +66,7 @@ public final class BrokerDrain {
         brokers.requireAbleToRecord(List.of(drained, target));
         brokers.requireFit(target);
         int sole = new SoleTopics(session, drained, target).expansions().size();
-        session.report().say("Topics that are nowhere else: " + sole);
+        session.report().say("Topics to expand: " + sole);
         return GrowthPlan.of(
                         NAME, GrowthPlan.WHOLE_BROKER, session.clock().millis(), List.of(drained))
                 .withNote(Drain.TARGET, target);

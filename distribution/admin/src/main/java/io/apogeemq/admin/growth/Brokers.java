@@ -4,20 +4,17 @@ import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.user.AccessGap;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
-import io.apogeemq.client.admin.Growth.Undelivered;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.ClientException;
-import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
-import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan;
+import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.growth.TopicWork;
+import io.apogeemq.remoting.protocol.growth.Work;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The brokers of a cluster by name, so that a command follows a failover: after a request has failed,
@@ -81,7 +79,7 @@ public final class Brokers {
                                 + "' at "
                                 + address
                                 + " is Apache's or of an earlier release, and can't take part:"
-                                + " migrate or upgrade it first");
+                                + " migrate or upgrade it first, or use the mqadmin of its release");
             }
             if (e.code() == ResponseCode.ILLEGAL_OPERATION
                     || e.code() == ResponseCode.INVALID_PARAMETER) {
@@ -156,7 +154,7 @@ public final class Brokers {
 
     /** Also the slaves must know plans, since any of them may become the master. */
     public void requireAbleToRecord(Collection<String> brokers) {
-        brokers.forEach(this::plans);
+        brokers.forEach(this::settings);
         for (BrokerNode node : admin.cluster().brokers()) {
             if (!node.isMaster() && brokers.contains(node.brokerName())) {
                 var unused = askAt(node.brokerName(), node.address(), admin.growth()::plans);
@@ -184,70 +182,29 @@ public final class Brokers {
         }
     }
 
-    /**
-     * What a broker has accepted, and has yet to put into its topic.
-     *
-     * @param topic empty: any
-     */
-    Remaining undelivered(String broker, String topic) {
-        Undelivered count = ask(broker, address -> admin.growth().undelivered(address, topic));
+    List<Setting> settings(String broker) {
+        return ask(broker, admin.growth()::settings);
+    }
+
+    /** @param topic empty: all that the broker holds */
+    List<Work> work(String broker, String topic, Work.Fate fate) {
+        return ask(broker, address -> admin.growth().unfinished(address, topic)).stream()
+                .filter(it -> it.fate() == fate)
+                .toList();
+    }
+
+    /** What must end on a broker before the topic can go. */
+    Remaining awaited(String broker, String topic) {
         return Remaining.of(
-                List.of(
-                        new Remaining(
-                                count.delayed(),
-                                count.delayed() + " delayed messages or retries are not due yet"),
-                        new Remaining(
-                                count.transactions(),
-                                count.transactions() + " transactions are open")));
+                work(broker, topic, Work.Fate.AWAITED).stream()
+                        .map(it -> new Remaining(it.count(), it.words()))
+                        .toList());
     }
 
-    /**
-     * The copy jobs of a broker that have not ended. A group may have been moved past what they read.
-     *
-     * @param topic that they read or write; empty: any
-     */
-    Remaining unendedJobs(String broker, String topic) {
-        List<Remaining> jobs = new ArrayList<>();
-        for (CopyStatus job : ask(broker, admin.copyJobs()::list)) {
-            CopyOrder order = job.order();
-            if (!job.state().hasEnded()
-                    && List.of("", order.sourceTopic(), order.targetTopic()).contains(topic)) {
-                String words = "copy job '" + order.name() + "' has not ended (see copyJobs)";
-                jobs.add(new Remaining(Math.max(1, job.remaining()), words));
-            }
-        }
-        return Remaining.of(jobs);
-    }
-
-    /** Prepares a broker for the groups that read a topic on another one. */
-    void copyGroups(TopicWork topic, String from, String to) {
-        List<String> groups = new ArrayList<>(topic.broadcasting());
-        topic.groups().forEach(it -> groups.add(it.group()));
-        copyGroups(groups, from, to);
-    }
-
-    /** Keeps paused groups from reading a topic on a broker that has just got it. */
-    void copyPauses(TopicWork topic, String to) {
-        for (String group : topic.paused()) {
-            tell(to, address -> admin.flowControl().pause(address, group, topic.topic()));
-        }
-    }
-
-    /** Gives a broker the settings of those groups that it does not know yet. */
-    void copyGroups(Collection<String> groups, String from, String to) {
-        if (groups.isEmpty() || from.equals(to)) {
-            return;
-        }
-        Map<String, SubscriptionGroupConfig> wanted = groupsOf(from);
-        Map<String, SubscriptionGroupConfig> present = groupsOf(to);
-        for (String group : groups) {
-            if (wanted.containsKey(group) && !present.containsKey(group)) {
-                tell(to, address -> admin.groups().update(address, wanted.get(group)));
-            }
-        }
-    }
-
-    private Map<String, SubscriptionGroupConfig> groupsOf(String broker) {
-        return ask(broker, address -> admin.cluster().contents(address).groups());
+    /** Sentences on what stays behind, each after a space. */
+    String leftOn(String broker, String topic) {
+        return work(broker, topic, Work.Fate.LEFT).stream()
+                .map(it -> " Broker '" + broker + "' keeps " + it.words() + ".")
+                .collect(Collectors.joining());
     }
 }

@@ -4,14 +4,12 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.error.ClientException;
 import io.apogeemq.common.group.GroupName;
-import io.apogeemq.common.topic.TopicName;
-import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
-import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
 import io.apogeemq.remoting.protocol.growth.GroupOffsets;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan.Intake;
 import io.apogeemq.remoting.protocol.growth.TopicWork;
+import io.apogeemq.remoting.protocol.growth.Work;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 
 /**
  * Empties a broker by letting consumers read it to the end, so that no send is refused. The plan stays
@@ -81,14 +78,14 @@ final class Drain implements Operation {
         return List.of(
                 Step.of("record the drain, so that no other plan gives it queues", plan -> plan),
                 Step.of(
-                        "expand the topics that are nowhere else to '%s', then register it as read-only"
+                        "expand to '%s' the topics that are nowhere else or have dead letters, then register it as read-only"
                                 .formatted(target),
                         this::unlist),
                 Step.of(
                         "wait " + session.routeWaitWords() + " for routes, and until sends cease",
                         Step.after(this::awaitProducers)),
                 Step.of(
-                        "wait until all is consumed and no delayed message, retry or transaction waits, then close it for writing",
+                        "wait until all is consumed and nothing is unfinished, then close it for writing",
                         this::close),
                 Step.of(
                         "check again, and copy its dead letters to '" + target + "'",
@@ -112,7 +109,11 @@ final class Drain implements Operation {
         }
         discardJobs();
         return new Outcome(
-                "done", "Broker '" + drained + "' is drained, and safe to stop." + givenUpWords());
+                "done",
+                "Broker '"
+                        + drained
+                        + "' is drained, and safe to stop."
+                        + brokers.leftOn(drained, ""));
     }
 
     @Override
@@ -159,23 +160,20 @@ final class Drain implements Operation {
         session.awaitSends();
         soleTopics.expand();
         recorded.await(this::pendingWork);
-        for (TopicWork work : brokers.ask(drained, admin.growth()::topics)) {
-            if (TopicName.isDeadLetter(work.topic()) && work.messages() > 0) {
-                copyDeadLetters(work);
-            }
-        }
+        List<Work> carried = brokers.work(drained, "", Work.Fate.CARRIED);
+        soleTopics.expand(); // the latest of it may need more
+        carried.forEach(this::carry);
     }
 
     private Remaining pendingWork() {
         // What fills queues comes first, so that whatever ends meanwhile is counted in those.
         List<Remaining> parts = new ArrayList<>(otherPlans());
-        parts.add(brokers.unendedJobs(drained, ""));
-        parts.add(brokers.undelivered(drained, ""));
+        parts.add(brokers.awaited(drained, ""));
         Set<String> ignored = session.names("ignoreTopic");
+        brokers.work(drained, "", Work.Fate.CARRIED).forEach(it -> ignored.add(it.topic()));
         List<TopicWork> topics =
                 brokers.ask(drained, admin.growth()::topics).stream()
                         .filter(it -> it.messages() > 0 && !ignored.contains(it.topic()))
-                        .filter(it -> !TopicName.isDeadLetter(it.topic()))
                         .toList();
         for (TopicWork work : topics) {
             parts.add(unread(work, work.groups().stream().map(GroupOffsets::group).toList()));
@@ -222,26 +220,20 @@ final class Drain implements Operation {
     }
 
     /** The job is kept until the step is recorded, so that a repeated step copies nothing twice. */
-    private void copyDeadLetters(TopicWork letters) {
-        String topic = letters.topic();
-        var copying = new Copying(session, target, jobPrefix + topic);
+    private void carry(Work work) {
+        var copying = new Copying(session, target, jobPrefix + work.topic());
         if (copying.find().isEmpty()) {
             brokers.requireFit(target);
-            brokers.copyGroups(
-                    GroupName.ofRetryOrDeadLetterTopic(topic).stream().toList(), drained, target);
-            if (brokers.findTopic(target, topic).isEmpty()) {
-                brokers.tell(target, address -> admin.topics().update(address, letters.config()));
-            }
         }
-        List<CopyRange> ranges =
-                IntStream.range(0, letters.ends().size())
-                        .mapToObj(id -> new CopyRange(id, 0, letters.ends().get(id)))
-                        .toList();
-        int rate = session.options().rate();
-        copying.start(new CopyOrder(copying.name(), drained, topic, topic, true, ranges, rate));
-        recorded.await(copying::incomplete);
+        new Handover(session, target)
+                .carry(drained, work, copying, session.options().rate(), recorded);
         session.report()
-                .say("  " + copying.status().copied() + " messages of '" + topic + "' copied");
+                .say(
+                        "  "
+                                + copying.status().copied()
+                                + " messages of '"
+                                + work.topic()
+                                + "' copied");
     }
 
     private void discardJobs() {
@@ -250,24 +242,5 @@ final class Drain implements Operation {
                 new Copying(session, target, job.order().name()).discard();
             }
         }
-    }
-
-    private String givenUpWords() {
-        long givenUp =
-                brokers.ask(
-                        drained,
-                        address ->
-                                admin
-                                        .cluster()
-                                        .contents(address)
-                                        .queues(TopicName.TRANSACTION_CHECK_EXHAUSTED)
-                                        .values()
-                                        .stream()
-                                        .mapToLong(it -> it.maxOffset() - it.minOffset())
-                                        .sum());
-        return givenUp == 0
-                ? ""
-                : " It keeps %d transactions that were given up, in %s."
-                        .formatted(givenUp, TopicName.TRANSACTION_CHECK_EXHAUSTED);
     }
 }

@@ -91,10 +91,7 @@ final class Expansion implements Operation {
 
     @Override
     public List<String> accessGaps() {
-        List<String> added =
-                changes.keySet().stream()
-                        .filter(it -> changes.get(it).before().writable() == 0)
-                        .toList();
+        List<String> added = changes.keySet().stream().filter(this::isNew).toList();
         return added.isEmpty()
                 ? List.of()
                 : brokers.namesInRoute(topic).stream()
@@ -102,6 +99,11 @@ final class Expansion implements Operation {
                         .limit(1)
                         .flatMap(source -> brokers.accessGaps(source, added).stream())
                         .toList();
+    }
+
+    /** Whether it took no messages of the topic before. */
+    private boolean isNew(String broker) {
+        return changes.containsKey(broker) && changes.get(broker).before().writable() == 0;
     }
 
     private List<Step> steps() {
@@ -191,11 +193,17 @@ final class Expansion implements Operation {
                 && !Queues.of(placement.get(broker).config()).equals(planned.before())) {
             recorded.requireBegunOn(broker);
         }
-        placement.forEach((from, work) -> brokers.copyGroups(work, from, broker));
         String first = recorded.plan().brokers().get(0);
-        if (planned.before().writable() == 0
-                && placement.keySet().containsAll(List.of(first, broker))) {
-            brokers.copyPauses(placement.get(first), broker);
+        if (isNew(broker)) {
+            new Handover(session, broker)
+                    .settings(
+                            topic,
+                            placement.values().stream()
+                                    .flatMap(it -> it.readers().stream())
+                                    .toList(),
+                            recorded.plan().brokers().stream()
+                                    .filter(it -> placement.containsKey(it) && !isNew(it))
+                                    .toList());
         }
         List<Long> offsets =
                 IntStream.range(0, Math.max(wanted.read(), wanted.write()))

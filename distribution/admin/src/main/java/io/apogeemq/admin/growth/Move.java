@@ -13,6 +13,7 @@ import io.apogeemq.remoting.protocol.growth.GroupOffsets;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import io.apogeemq.remoting.protocol.growth.TopicChange;
 import io.apogeemq.remoting.protocol.growth.TopicWork;
+import io.apogeemq.remoting.protocol.growth.Work;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -50,7 +51,7 @@ final class Move implements Operation {
     // Steps
     private static final int SOURCE_CLOSED = 3;
     private static final int TARGET_WRITABLE = 4;
-    private static final int TARGET_OPEN = 5;
+    private static final int TARGET_OPEN = GrowthPlan.MOVED;
 
     /** The source is closed when catching up takes no longer than this. */
     private static final Duration SHORT_ROUND = Duration.ofSeconds(3);
@@ -123,7 +124,7 @@ final class Move implements Operation {
                         Step.after(this::awaitConsumers),
                         on(target, this::opening)),
                 Step.of(
-                        "with --finish: wait for delayed messages and transactions, then delete the topic at the source",
+                        "with --finish: wait until nothing is unfinished, then delete the topic at the source",
                         Step.after(this::copyLateArrivals)));
     }
 
@@ -159,7 +160,8 @@ final class Move implements Operation {
             return new Outcome(
                     "moved",
                     "Topic '%s' is served by '%s'. 'mqadmin %s -t %s --finish' deletes it on '%s'."
-                            .formatted(topic, target, TopicMove.NAME, topic, source));
+                                    .formatted(topic, target, TopicMove.NAME, topic, source)
+                            + brokers.leftOn(source, topic));
         }
         recorded.advance(steps, steps.size(), session.report()::step);
         if (recorded.isOn(source) && !recorded.isOn(target)) {
@@ -169,12 +171,13 @@ final class Move implements Operation {
                             + "'; --stop opens it at the source again");
         }
         copying.discard();
+        String left = recorded.isOn(source) ? brokers.leftOn(source, topic) : "";
         recorded.deleteTopic(source);
         recorded.end(target, Optional::empty);
         return new Outcome(
                 "done",
-                "Topic '%s' is moved to '%s', and deleted on '%s'."
-                        .formatted(topic, target, source));
+                "Topic '%s' is moved to '%s', and deleted on '%s'.".formatted(topic, target, source)
+                        + left);
     }
 
     @Override
@@ -232,7 +235,7 @@ final class Move implements Operation {
             recorded.requireBegunOn(target);
         }
         TopicWork work = brokers.topic(source, topic);
-        brokers.copyGroups(work, source, target);
+        new Handover(session, target).settings(topic, work.readers(), List.of(source));
         List<Long> begins = Collections.nCopies(work.ends().size(), GroupOffsets.BEGIN_IF_NONE);
         return new TopicChange(
                 work.config().withPerm(0),
@@ -338,8 +341,13 @@ final class Move implements Operation {
     private void awaitConsumers() {
         session.awaitRoutes();
         recorded.await(this::heldLocks);
-        new PopRetries(session, recorded, source, target, copying.name() + ":")
-                .copy(brokers.topic(source, topic));
+        // The topic is closed, so no more of this is added.
+        for (Work work : brokers.work(source, topic, Work.Fate.CARRIED)) {
+            String name = copying.name() + ":" + Integer.toHexString(work.topic().hashCode());
+            var job = new Copying(session, target, name);
+            new Handover(session, target).carry(source, work, job, CopyOrder.UNLIMITED, recorded);
+            job.discard();
+        }
     }
 
     /**
@@ -365,8 +373,7 @@ final class Move implements Operation {
     private TopicChange opening() {
         TopicWork work = brokers.topic(source, topic);
         if (recorded.stepOn(target) < TARGET_OPEN) {
-            brokers.copyGroups(work, source, target);
-            brokers.copyPauses(work, target);
+            new Handover(session, target).settings(topic, work.readers(), List.of(source));
         }
         return new TopicChange(
                 work.config().withPerm(perm),
@@ -421,8 +428,7 @@ final class Move implements Operation {
     private Remaining lateArrivals() {
         return Remaining.of(
                 List.of(
-                        brokers.unendedJobs(source, topic),
-                        brokers.undelivered(source, topic),
+                        brokers.awaited(source, topic),
                         copying.behind(brokers.topic(source, topic))));
     }
 

@@ -6,8 +6,10 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import io.apogeemq.remoting.protocol.growth.TopicWork;
+import io.apogeemq.remoting.protocol.growth.Work;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -16,8 +18,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The topics that producers could send nowhere if a broker were drained. Each gets an {@link Expansion}
- * to another broker, and all share one wait for routes.
+ * The topics that producers could send nowhere if a broker were drained, and those that its carried
+ * work needs at the target. Each gets an {@link Expansion} to that broker, and all share one wait for routes.
  */
 record SoleTopics(Session session, String drained, String target) {
     private static final String FOR_DRAIN = "forDrain"; // a note of these expansions
@@ -28,8 +30,11 @@ record SoleTopics(Session session, String drained, String target) {
         List<Expansion> expansions = underWay(false);
         Set<String> planned =
                 brokers.plans(drained).stream().map(GrowthPlan::topic).collect(Collectors.toSet());
+        Set<String> needed = new HashSet<>();
+        brokers.work(drained, "", Work.Fate.CARRIED).forEach(it -> needed.addAll(it.needs()));
         for (TopicWork work : brokers.ask(drained, brokers.admin().growth()::topics)) {
-            if (!planned.contains(work.topic()) && isSole(work.config())) {
+            if (!planned.contains(work.topic())
+                    && isSole(work.config(), needed.contains(work.topic()))) {
                 expansions.add(newExpansion(work.topic()));
             }
         }
@@ -65,7 +70,7 @@ record SoleTopics(Session session, String drained, String target) {
         return expansions;
     }
 
-    private boolean isSole(TopicConfig here) {
+    private boolean isSole(TopicConfig here, boolean isNeededAtTarget) {
         String topic = here.topicName();
         if (TopicName.isRetry(topic) || TopicName.isDeadLetter(topic)) {
             return false; // every broker makes its own
@@ -80,6 +85,7 @@ record SoleTopics(Session session, String drained, String target) {
         int needed = here.perm() & QueuePermission.READ_WRITE;
         return route.stream()
                 .flatMap(it -> it.queueDatas().stream())
+                .filter(it -> !isNeededAtTarget || it.brokerName().equals(target))
                 .noneMatch(
                         it -> !it.brokerName().equals(drained) && (it.perm() & needed) == needed);
     }

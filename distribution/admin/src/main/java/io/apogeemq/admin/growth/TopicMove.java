@@ -15,7 +15,7 @@ import java.util.StringJoiner;
 
 /** The command line of a {@link Move}, and the checks before it begins. */
 public final class TopicMove {
-    static final String NAME = "topicMove";
+    static final String NAME = GrowthPlan.MOVE;
 
     private TopicMove() {}
 
@@ -85,6 +85,10 @@ public final class TopicMove {
                 GrowthPlan.of(NAME, topic, session.clock().millis(), List.of(source, target))
                         .withNote(Move.PERM, Integer.toString(config.perm()));
         new Move(session, new RecordedPlan(session, plan)).checkCopying();
+        String left = brokers.leftOn(source, topic);
+        if (!left.isEmpty()) {
+            session.report().say("warning:" + left);
+        }
         return plan;
     }
 }

@@ -11,8 +11,10 @@ import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
+import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -47,8 +49,17 @@ public final class ExportMetadata {
     private static void run(Invocation call) {
         SortedMap<String, TopicConfig> topics = new TreeMap<>();
         SortedMap<String, SubscriptionGroupConfig> groups = new TreeMap<>();
+        Map<String, Setting> settings = new TreeMap<>();
         for (String address : brokers(call)) {
             Metadata here = Metadata.of(call.admin(), address);
+            for (Setting setting : here.settings().orElse(List.of())) {
+                if (!settings.computeIfAbsent(setting.name(), it -> setting).equals(setting)) {
+                    call.warn(
+                            "the "
+                                    + setting.name()
+                                    + " differs between brokers; the file has the first");
+                }
+            }
             here.topics()
                     .forEach(
                             (name, topic) ->
@@ -66,6 +77,7 @@ public final class ExportMetadata {
         }
         boolean hasTopics = !call.arguments().has("subscriptionGroup");
         boolean hasGroups = !call.arguments().has("topic");
+        settings.values().removeIf(it -> it.group().isEmpty() ? !hasTopics : !hasGroups);
         String name =
                 hasTopics && hasGroups ? "metadata" : hasTopics ? "topic" : "subscriptionGroup";
         ExportFile.write(
@@ -78,6 +90,9 @@ public final class ExportMetadata {
                     }
                     if (hasGroups) {
                         table(json, Metadata.GROUPS, groups, SubscriptionGroupConfigJson::body);
+                    }
+                    if (!settings.isEmpty()) {
+                        json.objects(Metadata.SETTINGS, settings.values());
                     }
                     json.endObject();
                 });

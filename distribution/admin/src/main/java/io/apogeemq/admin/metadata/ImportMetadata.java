@@ -53,7 +53,7 @@ public final class ImportMetadata {
         targets.each(
                 address -> {
                     if (!isDryRun) {
-                        plan.of(address).applyTo(call.admin().cluster().contents(address));
+                        plan.of(address).applyTo(call.admin(), address);
                     }
                     reached.add(address);
                 });

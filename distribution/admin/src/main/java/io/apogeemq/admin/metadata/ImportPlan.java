@@ -4,6 +4,7 @@ import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.protocol.growth.Setting;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -30,6 +31,7 @@ final class ImportPlan {
     private final Map<String, SortedMap<String, TopicConfig>> topics =
             new HashMap<>(); // by address
     private final Map<String, SortedMap<String, SubscriptionGroupConfig>> groups = new HashMap<>();
+    private final Map<String, List<Setting>> settings = new HashMap<>();
 
     /**
      * One topic or group on one broker.
@@ -55,12 +57,14 @@ final class ImportPlan {
         for (String address : present.keySet()) {
             topics.put(address, new TreeMap<>());
             groups.put(address, new TreeMap<>());
+            settings.put(address, new ArrayList<>());
         }
         int position = 0;
         for (TopicConfig topic : wanted.topics().values()) {
             plan(topic, position++);
         }
         wanted.groups().values().forEach(this::plan);
+        wanted.settings().orElseThrow().forEach(this::plan);
     }
 
     List<Change> changes() {
@@ -74,7 +78,8 @@ final class ImportPlan {
 
     /** What to send to one master. */
     Metadata of(String address) {
-        return new Metadata(topics.get(address), groups.get(address));
+        return new Metadata(
+                topics.get(address), groups.get(address), Optional.of(settings.get(address)));
     }
 
     private void plan(TopicConfig topic, int position) {
@@ -188,6 +193,43 @@ final class ImportPlan {
                                         details));
                     }
                 });
+    }
+
+    /** It goes to the masters that have its topic. */
+    private void plan(Setting setting) {
+        String topic = setting.topic();
+        List<String> masters =
+                present.keySet().stream()
+                        .filter(
+                                it ->
+                                        setting.isOfWholeGroup()
+                                                || present.get(it).topics().containsKey(topic)
+                                                || topics.get(it).containsKey(topic))
+                        .toList();
+        if (masters.isEmpty()) {
+            notes.add("the " + setting.name() + " is left out: no broker has that topic");
+        }
+        for (String address : masters) {
+            Optional<List<Setting>> old = present.get(address).settings();
+            if (old.isEmpty()) {
+                notes.add(
+                        "the "
+                                + setting.name()
+                                + " is left out: broker "
+                                + address
+                                + " is Apache's or of an earlier release");
+            } else if (!old.get().contains(setting)) {
+                settings.get(address).add(setting);
+                boolean isOfGroup = !setting.group().isEmpty();
+                changes.add(
+                        new Change(
+                                address,
+                                "update",
+                                isOfGroup ? "group" : "topic",
+                                isOfGroup ? setting.group() : topic,
+                                setting.name() + ": " + setting.value()));
+            }
+        }
     }
 
     private static String queues(TopicConfig topic) {

@@ -9,18 +9,28 @@ import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan;
+import io.apogeemq.remoting.protocol.growth.Setting;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
-/** The topics and groups of a broker, a cluster or a file, by name. Threads: immutable. */
+/**
+ * The topics and groups of a broker, a cluster or a file, by name. Threads: immutable.
+ *
+ * @param settings what RocketMQ's two tables lack; empty for a broker that can't tell
+ */
 record Metadata(
-        SortedMap<String, TopicConfig> topics, SortedMap<String, SubscriptionGroupConfig> groups) {
+        SortedMap<String, TopicConfig> topics,
+        SortedMap<String, SubscriptionGroupConfig> groups,
+        Optional<List<Setting>> settings) {
     static final String TOPICS = "topicConfigTable";
     static final String GROUPS = "subscriptionGroupTable";
+    static final String SETTINGS = "settings";
 
     Metadata {
         topics = Collections.unmodifiableSortedMap(new TreeMap<>(topics));
@@ -29,27 +39,39 @@ record Metadata(
 
     /** What users have on a broker, with retry and dead-letter topics. */
     static Metadata of(AdminClient admin, String address) {
-        requireNoPlan(admin, address);
+        ifKnown(() -> admin.growth().plans(address)).ifPresent(Metadata::requireNoPlan);
         BrokerContents broker = admin.cluster().contents(address);
         Set<String> reserved = broker.systemTopics();
         SortedMap<String, TopicConfig> topics = new TreeMap<>(broker.topics());
         topics.keySet().removeIf(name -> reserved.contains(name) || TopicName.isSystem(name));
         SortedMap<String, SubscriptionGroupConfig> groups = new TreeMap<>(broker.groups());
         groups.keySet().removeIf(GroupName::isSystem);
-        return new Metadata(topics, groups);
+        return new Metadata(
+                topics,
+                groups,
+                ifKnown(() -> admin.growth().settings(address)).map(Metadata::beyondTables));
     }
 
-    /** A plan closes a topic for a while, and has its queues on two brokers. */
-    private static void requireNoPlan(AdminClient admin, String address) {
-        List<GrowthPlan> plans;
+    private static List<Setting> beyondTables(List<Setting> all) {
+        return all.stream()
+                .filter(it -> !List.of(Setting.TOPIC, Setting.GROUP).contains(it.kind()))
+                .toList();
+    }
+
+    /** Empty for RocketMQ's broker, or one of a release without that request. */
+    private static <T> Optional<T> ifKnown(Supplier<T> request) {
         try {
-            plans = admin.growth().plans(address);
+            return Optional.of(request.get());
         } catch (BrokerRefusedException e) {
             if (e.isUnsupported()) {
-                return; // RocketMQ's broker
+                return Optional.empty();
             }
             throw e;
         }
+    }
+
+    /** A plan closes a topic for a while, and has its queues on two brokers. */
+    private static void requireNoPlan(List<GrowthPlan> plans) {
         for (GrowthPlan plan : plans) {
             if (!plan.topic().equals(GrowthPlan.WHOLE_BROKER)) {
                 throw new CommandFailed(
@@ -72,7 +94,8 @@ record Metadata(
     }
 
     /** Creates or updates the topics on a broker, then the groups; each of the two all or none. */
-    void applyTo(BrokerContents broker) {
+    void applyTo(AdminClient admin, String address) {
+        BrokerContents broker = admin.cluster().contents(address);
         if (!topics.isEmpty()) {
             broker.updateTopics(
                     topics.values().stream()
@@ -89,5 +112,7 @@ record Metadata(
                                                     .build())
                             .toList());
         }
+        settings.filter(it -> !it.isEmpty())
+                .ifPresent(it -> admin.growth().putSettings(address, it));
     }
 }

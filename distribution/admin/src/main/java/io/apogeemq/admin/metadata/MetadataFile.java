@@ -12,6 +12,7 @@ import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.json.WireJsonException;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
+import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,6 +60,8 @@ final class MetadataFile {
     private final SortedMap<String, TopicConfig> topics = new TreeMap<>();
     private final SortedMap<String, SubscriptionGroupConfig> groups = new TreeMap<>();
 
+    private final List<Setting> settings = new ArrayList<>();
+
     MetadataFile(String name, Consumer<String> warnings) {
         this.name = name;
         this.warnings = warnings;
@@ -88,11 +91,15 @@ final class MetadataFile {
                             Set.of(
                                     Metadata.TOPICS,
                                     Metadata.GROUPS,
+                                    Metadata.SETTINGS,
                                     "exportTime",
                                     "dataVersion",
                                     "forbiddenTable"));
                     eachOf(rows(whole, Metadata.TOPICS, "topicName"), this::addTopic);
                     eachOf(rows(whole, Metadata.GROUPS, "groupName"), this::addGroup);
+                    eachOf(
+                            whole.arrayOrEmpty(Metadata.SETTINGS).toObjects(it -> it),
+                            this::addSetting);
                 });
     }
 
@@ -124,7 +131,7 @@ final class MetadataFile {
         if (topics.isEmpty() && groups.isEmpty()) {
             warnings.accept("file '" + name + "' has no topics or groups");
         }
-        return new Metadata(topics, groups);
+        return new Metadata(topics, groups, Optional.of(settings));
     }
 
     /** UTF-8, or UTF-16 with a byte order mark, as Windows PowerShell writes it. */
@@ -235,6 +242,11 @@ final class MetadataFile {
         if (groups.put(group.groupName(), group) != null) {
             throw problem(entry + ": the group is there twice");
         }
+    }
+
+    private void addSetting(String entry, JsonObject row) {
+        checkMembers(entry, row, Set.of("group", "kind", "topic", "value"));
+        settings.add(Setting.read(row));
     }
 
     /** A name close to a known one is a typo. Others may come from a later release of RocketMQ. */

@@ -54,7 +54,7 @@ public final class UpdateLists {
         Targets targets = Targets.of(call);
         targets.each(
                 address -> {
-                    wanted.applyTo(call.admin().cluster().contents(address));
+                    wanted.applyTo(call.admin(), address);
                     call.line("submit batch of " + noun + " config to " + address + " success.");
                 });
         targets.finish(

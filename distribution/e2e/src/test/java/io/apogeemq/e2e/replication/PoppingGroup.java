@@ -56,10 +56,14 @@ record PoppingGroup(AdminClient admin, String address) {
                 .release();
     }
 
-    /** Returns when it is the only message of the retry topic. */
-    void fail(PoppedMessage popped) {
+    void expire(PoppedMessage popped) {
         var header = ChangeInvisibleTimeRequestHeader.of("P", "Orders", popped.receipt(), 0);
         call(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, header).release();
+    }
+
+    /** Returns when it is the only message of the retry topic. */
+    void fail(PoppedMessage popped) {
+        expire(popped);
         Deadline.await(
                 () ->
                         admin.growth()

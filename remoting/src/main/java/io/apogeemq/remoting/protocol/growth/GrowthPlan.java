@@ -43,6 +43,12 @@ public record GrowthPlan(
     /** The note with the options that say what is to be done. */
     public static final String GOAL = "goal";
 
+    /** The command that moves a topic from its first broker to its second. */
+    public static final String MOVE = "topicMove";
+
+    /** With this step of a move, the groups' offsets pass to the target. */
+    public static final int MOVED = 5;
+
     /** Whether a broker gets new messages. */
     public enum Intake {
         OPEN,
@@ -70,6 +76,11 @@ public record GrowthPlan(
                 && topic.equals(other.topic)
                 && command.equals(other.command)
                 && note(GOAL).equals(other.note(GOAL));
+    }
+
+    /** Whether this broker's queues only mirror those in which the groups' offsets count. */
+    public boolean isMirrorOn(String broker) {
+        return command.equals(MOVE) && brokers.indexOf(broker) == (step < MOVED ? 1 : 0);
     }
 
     /** Empty if there is no such note. */

@@ -9,6 +9,7 @@ import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.JsonValue;
 import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A topic on one broker: what its queues hold, and who reads them.
@@ -42,6 +43,12 @@ public record TopicWork(
 
     public String topic() {
         return config.topicName();
+    }
+
+    /** The names of all its groups. */
+    public List<String> readers() {
+        return Stream.concat(groups.stream().map(GroupOffsets::group), broadcasting.stream())
+                .toList();
     }
 
     /** Number of stored messages. */

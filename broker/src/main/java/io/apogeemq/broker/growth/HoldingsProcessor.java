@@ -1,17 +1,21 @@
 package io.apogeemq.broker.growth;
 
+import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.delay.DelayedCount;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.ConsumerOffsets;
-import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.growth.GroupOffsets;
 import io.apogeemq.remoting.protocol.growth.PendingWork;
 import io.apogeemq.remoting.protocol.growth.PendingWorkRequestHeader;
+import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.growth.TopicWork;
+import io.apogeemq.remoting.protocol.growth.Work;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.remoting.server.RequestProcessor;
+import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageReads;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,11 +25,12 @@ import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 
 /**
- * Handles GET_PENDING_WORK (30072): what a broker holds that somebody has yet to read.
+ * Tells what this broker holds, and takes settings from another one: its queues (GET_PENDING_WORK, 30072),
+ * and what its features have declared (GET_SETTINGS, PUT_SETTINGS and GET_UNFINISHED_WORK, 30073 to 30075).
  *
  * <p>Threads: admin.
  */
-final class PendingWorkProcessor implements RequestProcessor {
+final class HoldingsProcessor {
     private static final int TOPICS_PER_ANSWER = 500;
     private static final int OFFSETS_PER_ANSWER = 100_000;
 
@@ -33,31 +38,58 @@ final class PendingWorkProcessor implements RequestProcessor {
     private final TopicFeature topics;
     private final GroupFeature groups;
     private final ConsumerOffsets offsets;
-    private final BrokerStats stats;
+    private final Core core;
+    private final GrowthPlans plans;
     private final DelayedCount delayed;
 
-    PendingWorkProcessor(
-            MessageReads store,
-            TopicFeature topics,
-            GroupFeature groups,
-            ConsumerOffsets offsets,
-            BrokerStats stats,
-            DelayedCount delayed) {
-        this.store = store;
-        this.topics = topics;
-        this.groups = groups;
-        this.offsets = offsets;
-        this.stats = stats;
+    HoldingsProcessor(Core core, GrowthPlans plans, DelayedCount delayed) {
+        this.core = core;
+        this.store = core.host().store();
+        this.topics = core.topics();
+        this.groups = core.groups();
+        this.offsets = core.offsets().committed();
+        this.plans = plans;
         this.delayed = delayed;
     }
 
-    @Override
-    public void process(RemotingCommand request, Reply reply) {
+    void putSettings(RemotingCommand request, Reply reply) {
+        List<Runnable> changes = new ArrayList<>();
+        for (Setting setting : Setting.listOf(request.bodyBytes())) {
+            var setter =
+                    core.state()
+                            .holdings()
+                            .setter(setting.kind())
+                            .orElseThrow(() -> unknown(setting));
+            changes.add(() -> setter.accept(setting, reply));
+        }
+        core.state().confirmations().requireReplicas();
+        changes.forEach(Runnable::run);
+        core.state().confirmations().answer(reply);
+    }
+
+    private static RequestRefused unknown(Setting setting) {
+        return new RequestRefused(
+                ResponseCode.INVALID_PARAMETER,
+                "this broker does not know the "
+                        + setting.name()
+                        + ": check the name, or upgrade it");
+    }
+
+    void unfinished(RemotingCommand request, Reply reply) {
+        String topic = request.fields().stringOr("topic", "");
+        boolean exists = topic.isEmpty() || topics.configs().find(topic).isPresent();
+        List<Work> work =
+                exists ? core.state().holdings().unfinished(plans.scope(topic)) : List.of();
+        reply.succeedWith(out -> out.beginObject().objects("work", work).endObject());
+    }
+
+    void queues(RemotingCommand request, Reply reply) {
         var asked = PendingWorkRequestHeader.read(request.fields());
-        // Before the ends of the queues, so that a message that is delivered meanwhile counts
-        // there.
+        // For earlier releases of mqadmin.
         long waiting =
-                asked.timersFrom() < 0 ? 0 : delayed.count(asked.topic(), asked.timersFrom());
+                asked.timersFrom() < 0
+                        ? 0
+                        : delayed.unlisted(plans.scope(asked.topic()), asked.timersFrom());
         List<TopicWork> found = new ArrayList<>();
         String continueAfter = "";
         long size = 0;
@@ -70,10 +102,9 @@ final class PendingWorkProcessor implements RequestProcessor {
             found.add(work);
             size += work.ends().size() * (2L + work.groups().size());
         }
-        var answer =
-                new PendingWork(
-                        stats.sentTotal(), waiting, delayed.timersFrom(), found, continueAfter);
-        reply.succeedWith(answer);
+        long sends = core.stats().counters().sentTotal();
+        reply.succeedWith(
+                new PendingWork(sends, waiting, delayed.timersFrom(), found, continueAfter));
     }
 
     private List<TopicConfig> wanted(PendingWorkRequestHeader asked) {

@@ -1,0 +1,146 @@
+package io.apogeemq.broker.state;
+
+import io.apogeemq.remoting.protocol.growth.Setting;
+import io.apogeemq.remoting.protocol.growth.Work;
+import io.apogeemq.remoting.server.Reply;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * What the features hold for topics and groups: settings, unfinished work, and how both are deleted.
+ * Whatever copies, compares or deletes a topic or group asks here, and knows no feature.
+ *
+ * <p>Threads: features declare as they are built, for one role; then any thread asks.
+ */
+public final class Holdings {
+    /**
+     * What is about to leave the broker.
+     *
+     * @param topic empty: everything
+     * @param closedMillis no send to it was stored later; 2^63-1 if that is not known
+     */
+    public record Scope(String topic, long closedMillis) {
+        public boolean isAll() {
+            return topic.isEmpty();
+        }
+
+        public boolean has(String other) {
+            return isAll() || topic.equals(other);
+        }
+    }
+
+    private final Set<String> covered = new HashSet<>();
+    private final List<Supplier<Stream<Setting>>> listers = new ArrayList<>();
+    private final Map<String, BiConsumer<Setting, Reply>> setters = new HashMap<>(); // by kind
+    private final List<Function<Scope, Stream<Work>>> work = new ArrayList<>();
+    private final List<Function<String, List<String>>> companions = new ArrayList<>();
+    private final List<Function<String, List<StateEntry>>> topicEntries = new ArrayList<>();
+    private final List<BiFunction<String, Boolean, List<StateEntry>>> groupEntries =
+            new ArrayList<>();
+    private final List<Consumer<String>> topicMemory = new ArrayList<>();
+    private final List<Consumer<String>> groupMemory = new ArrayList<>();
+
+    // ---- what features declare
+
+    /** Names the tables and internal topics for which the declarations that follow are complete. */
+    public Holdings in(String... tablesAndTopics) {
+        covered.addAll(List.of(tablesAndTopics));
+        return this;
+    }
+
+    /** @param set applies one for a super user, and validates its value. Its topic may not exist yet */
+    public Holdings settings(
+            String kind, Supplier<Stream<Setting>> all, BiConsumer<Setting, Reply> set) {
+        listers.add(all);
+        setters.put(kind, set);
+        return this;
+    }
+
+    /** @param unfinished asked on a master's admin thread, again and again; may read the disk for a second */
+    public Holdings work(Function<Scope, Stream<Work>> unfinished) {
+        work.add(0, unfinished); // later features pass their messages on to earlier ones
+        return this;
+    }
+
+    /** @param topics those that exist only for a topic, and are deleted with it */
+    public Holdings companions(Function<String, List<String>> topics) {
+        companions.add(topics);
+        return this;
+    }
+
+    /** @param entries go into the record that deletes a topic */
+    public Holdings deletedWithTopic(Function<String, List<StateEntry>> entries) {
+        topicEntries.add(entries);
+        return this;
+    }
+
+    /** @param entries the same for a group; is also told whether its offsets go */
+    public Holdings deletedWithGroup(BiFunction<String, Boolean, List<StateEntry>> entries) {
+        groupEntries.add(entries);
+        return this;
+    }
+
+    /** @param memory clears what is in no table; called under the lock of the journal, and must not wait */
+    public Holdings forgetsTopic(Consumer<String> memory) {
+        topicMemory.add(memory);
+        return this;
+    }
+
+    public Holdings forgetsGroup(Consumer<String> memory) {
+        groupMemory.add(memory);
+        return this;
+    }
+
+    // ---- what the broker does with them
+
+    public boolean covers(String tableOrTopic) {
+        return covered.contains(tableOrTopic);
+    }
+
+    /** In an order in which they can be set. */
+    public List<Setting> allSettings() {
+        return listers.stream().flatMap(Supplier::get).toList();
+    }
+
+    public Optional<BiConsumer<Setting, Reply>> setter(String kind) {
+        return Optional.ofNullable(setters.get(kind));
+    }
+
+    public List<Work> unfinished(Scope scope) {
+        return work.stream().flatMap(it -> it.apply(scope)).filter(it -> it.count() > 0).toList();
+    }
+
+    public List<String> withCompanions(String topic) {
+        return Stream.concat(
+                        Stream.of(topic),
+                        companions.stream().flatMap(it -> it.apply(topic).stream()))
+                .toList();
+    }
+
+    public List<StateEntry> deletingTopic(String topic) {
+        return topicEntries.stream().flatMap(it -> it.apply(topic).stream()).toList();
+    }
+
+    public List<StateEntry> deletingGroup(String group, boolean withOffsets) {
+        return groupEntries.stream().flatMap(it -> it.apply(group, withOffsets).stream()).toList();
+    }
+
+    public void topicDeleted(String topic) {
+        topicMemory.forEach(it -> it.accept(topic));
+    }
+
+    public void groupDeleted(String group) {
+        groupMemory.forEach(it -> it.accept(group));
+    }
+}

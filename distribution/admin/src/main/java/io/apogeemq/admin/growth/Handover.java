@@ -1,0 +1,94 @@
+package io.apogeemq.admin.growth;
+
+import io.apogeemq.client.admin.Cluster;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.protocol.growth.Setting;
+import io.apogeemq.remoting.protocol.growth.TopicWork;
+import io.apogeemq.remoting.protocol.growth.Work;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Gives a broker what others hold for a topic: its settings, and the messages that go with it. Each
+ * feature of a broker lists its own, so none is known here. Every method can be repeated.
+ *
+ * @param target name of that broker
+ */
+record Handover(Session session, String target) {
+    /**
+     * Copies the settings of a topic and its groups. A group may serve other topics at the target, so
+     * it keeps there what an operator has set.
+     *
+     * @param sources where they differ, the first counts that has more than the default
+     */
+    void settings(String topic, Collection<String> readers, Collection<String> sources) {
+        Brokers brokers = session.brokers();
+        List<Setting> all = sources.stream().flatMap(it -> brokers.settings(it).stream()).toList();
+        Set<String> groups = new HashSet<>(readers);
+        all.stream().filter(it -> it.topic().equals(topic)).forEach(it -> groups.add(it.group()));
+        Map<String, Setting> wanted = new LinkedHashMap<>();
+        for (Setting it : all) {
+            if (it.isOfWholeGroup() ? groups.contains(it.group()) : it.topic().equals(topic)) {
+                wanted.merge(it.name(), it, (first, next) -> first.isDefault() ? next : first);
+            }
+        }
+        for (Setting present : brokers.settings(target)) {
+            if (present.isOfWholeGroup() && !present.isDefault()) {
+                Setting other = wanted.remove(present.name());
+                if (other != null && !other.equals(present)) {
+                    session.report()
+                            .say(
+                                    "warning: broker '"
+                                            + target
+                                            + "' keeps its own "
+                                            + present.name());
+                }
+            }
+        }
+        brokers.tell(
+                target,
+                it -> brokers.admin().growth().putSettings(it, List.copyOf(wanted.values())));
+    }
+
+    /** Copies the messages of {@link Work.Fate#CARRIED} work, and leaves the job to the caller. */
+    void carry(String source, Work work, Copying copying, int rate, RecordedPlan recorded) {
+        Brokers brokers = session.brokers();
+        String topic = work.topic();
+        if (copying.find().isEmpty()) {
+            settings(topic, List.of(work.group()), List.of(source));
+            work.needs().forEach(needed -> create(source, needed));
+            create(source, topic);
+            if (brokers.topic(source, topic).offsetsOf(work.group()).hasAny()) {
+                claim(brokers.topic(target, topic), work.group());
+            }
+        }
+        copying.start(
+                new CopyOrder(copying.name(), source, topic, topic, true, work.ranges(), rate));
+        recorded.await(copying::incomplete);
+    }
+
+    private void create(String source, String topic) {
+        Brokers brokers = session.brokers();
+        if (brokers.findTopic(target, topic).isEmpty()) {
+            TopicConfig config = brokers.topic(source, topic).config();
+            brokers.tell(target, address -> brokers.admin().topics().update(address, config));
+        }
+    }
+
+    /** An offset makes the messages the group's, whoever else has a right to the name of their topic. */
+    private void claim(TopicWork atTarget, String group) {
+        if (!atTarget.offsetsOf(group).hasAny()) {
+            Cluster cluster = session.brokers().admin().cluster();
+            long begin = atTarget.begins().get(0);
+            session.brokers()
+                    .tell(
+                            target,
+                            it -> cluster.contents(it).commit(group, atTarget.topic(), 0, begin));
+        }
+    }
+}

@@ -1,0 +1,350 @@
+package io.apogeemq.e2e.replication;
+
+import static io.apogeemq.e2e.replication.GrowingCluster.DEAD_LETTERS;
+import static io.apogeemq.e2e.replication.GrowingCluster.sorted;
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.copyjob.DivertOrder;
+import io.apogeemq.remoting.protocol.growth.Setting;
+import io.apogeemq.remoting.protocol.pop.RequestMode;
+import io.apogeemq.remoting.protocol.pop.RequestModes;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The settings and the unfinished work of a topic or group go wherever that goes. */
+class HoldingsTest {
+    private static final String MOVE = "topicMove -t Orders --to b";
+    private static final String DRAIN = "brokerDrain -b a";
+    private static final String DIVERT =
+            "topicDivert -g G -t Orders --toTopic Backlog --toGroup Helpers -q 2 --force";
+    private static final RequestMode POP = new RequestMode("Orders", "G", RequestMode.Mode.POP, 2);
+
+    @TempDir Path directory;
+    private GrowingCluster cluster;
+
+    @BeforeEach
+    void start() {
+        cluster = new GrowingCluster(directory);
+        cluster.start("a", "b");
+        cluster.createTopic("a", "Orders", 2);
+        cluster.consume("G", "Orders");
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    // ---- settings
+
+    @Test
+    void allSettingsFollowATopicAlsoIfClientsHaveCreatedItsGroupThere() {
+        cluster.start("c");
+        setEverythingOn("a");
+        for (String broker : List.of("b", "c")) { // as a heartbeat does
+            cluster.admin()
+                    .groups()
+                    .update(cluster.master(broker), SubscriptionGroupConfig.named("G"));
+        }
+
+        cluster.run(MOVE + " --finish");
+        cluster.run("topicExpand -t Orders -b c");
+
+        assertEverythingOn("b");
+        assertEverythingOn("c");
+        assertEquals(List.of(), modes("a"));
+    }
+
+    @Test
+    void aMoveTakesWhatWasSetWhileItCopied() {
+        cluster.runUntil("Step 3", MOVE);
+        setEverythingOn("a");
+
+        cluster.run(MOVE);
+
+        assertEverythingOn("b");
+    }
+
+    @Test
+    void aDrainTakesTheSettingsAlsoToABrokerThatHasTheTopicReadOnly() {
+        setEverythingOn("a");
+        admin("updateTopic -t Orders -r 2 -w 2 -p 4 -b " + cluster.master("b"));
+
+        cluster.run(DRAIN);
+
+        assertEverythingOn("b");
+    }
+
+    @Test
+    void aGroupKeepsWhatAnOperatorHasSetOnTheNewBroker() {
+        setEverythingOn("a");
+        admin("updateSubGroup -g G -r 7 -b " + cluster.master("b"));
+
+        String output = cluster.run("topicExpand -t Orders -b b");
+
+        assertEquals(7, group("b").retryMaxTimes());
+        assertTrue(
+                output.contains("warning: broker 'b' keeps its own settings of group 'G'"), output);
+    }
+
+    @Test
+    void anExportHasTheSettingsThatRocketMqsTablesLack() {
+        setEverythingOn("a");
+        admin("exportMetadata -b " + cluster.master("a") + " -f " + directory);
+        String apply =
+                "importMetadata -b %s -f %s"
+                        .formatted(cluster.master("b"), directory.resolve("metadata.json"));
+
+        assertTrue(admin(apply + " --dryRun").contains("consume mode"));
+        assertEquals(List.of(), modes("b"));
+        admin(apply);
+
+        assertEverythingOn("b");
+        assertEquals("nothing to change\n", admin(apply));
+    }
+
+    @Test
+    void doctorFindsSettingsThatOnlySomeBrokersOfATopicHave() {
+        cluster.admin().groups().setConsumeMode(cluster.master("a"), POP);
+        assertFalse(doctor().contains("consume mode"), "the topic is on one broker");
+
+        cluster.createTopic("b", "Orders", 2);
+        assertTrue(doctor().contains("consume mode of group 'G' in topic 'Orders'"), this::doctor);
+
+        cluster.admin().groups().setConsumeMode(cluster.master("b"), POP);
+        assertFalse(doctor().contains("consume mode"));
+    }
+
+    @Test
+    void aBrokerRefusesSettingsThatItDoesNotUnderstand() {
+        String a = cluster.master("a");
+        var growth = cluster.admin().growth();
+        List<Setting> before = growth.settings(a);
+        Map<Setting, String> reasons =
+                Map.of(
+                        new Setting("colour", "Orders", "", "red"),
+                                "does not know the colour of topic",
+                        new Setting("consume mode", "Orders", "G", "PUSH 1"), "a value like",
+                        new Setting("consume mode", "", "G", "POP 1"), "needs a topic",
+                        new Setting("pause", "Orders", "a b", "paused"), "a b",
+                        new Setting(Setting.GROUP, "", "G", "{\"groupName\":\"Other\"}"),
+                                "another group",
+                        new Setting(Setting.TOPIC, "Orders", "", "{\"attributes\":{\"x\":\"1\"}}"),
+                                "'x' is not known");
+
+        reasons.forEach(
+                (setting, reason) -> {
+                    var refusal =
+                            assertThrows(
+                                    BrokerRefusedException.class,
+                                    () -> growth.putSettings(a, List.of(setting)));
+                    assertTrue(refusal.remark().contains(reason), refusal::remark);
+                });
+
+        assertEquals(before, growth.settings(a));
+    }
+
+    private void setEverythingOn(String broker) {
+        String at = " -b " + cluster.master(broker);
+        admin("updateSubGroup -g G -r 3" + at);
+        admin("updateQuota -g G --messages 20" + at);
+        admin("updateQuota -t Orders --messages 5000" + at);
+        admin("pauseGroup -g G -t Orders" + at);
+        cluster.admin().groups().setConsumeMode(cluster.master(broker), POP);
+    }
+
+    private void assertEverythingOn(String broker) {
+        String address = cluster.master(broker);
+        var flow = cluster.admin().flowControl();
+        assertAll(
+                () -> assertEquals(3, group(broker).retryMaxTimes()),
+                () -> assertEquals(List.of(POP), modes(broker)));
+        assertEquals(20, flow.groupQuotas(address).get("G").messagesPerSecond());
+        assertEquals(5000, flow.topicQuotas(address).get("Orders").messagesPerSecond());
+        assertEquals(Set.of("Orders", "%RETRY%G"), flow.pausedTopics(address, "G"));
+    }
+
+    private SubscriptionGroupConfig group(String broker) {
+        return cluster.admin().groups().config(cluster.master(broker), "G").orElseThrow();
+    }
+
+    private List<RequestMode> modes(String broker) {
+        var request =
+                RemotingCommand.request(
+                        RequestCode.GET_ALL_MESSAGE_REQUEST_MODE, CommandHeader.EMPTY);
+        RemotingCommand answer =
+                cluster.admin()
+                        .connections()
+                        .call(cluster.master(broker), request, Deadline.LONG)
+                        .join();
+        try {
+            return List.copyOf(RequestModes.read(WireJson.object(answer.bodyBytes())).all());
+        } finally {
+            answer.release();
+        }
+    }
+
+    // ---- work
+
+    @Test
+    void aMoveKeepsItsSourceUntilAStoppedDivertIsComplete() {
+        List<String> backlog = stopADivert();
+
+        cluster.run(
+                line -> {
+                    if (line.contains("was stopped")) {
+                        admin(DIVERT);
+                    }
+                },
+                MOVE + " --finish");
+
+        assertEquals(List.of(), cluster.consume("G", "Orders"));
+        assertEquals(backlog, sorted(cluster.consume("Helpers", "Backlog")));
+    }
+
+    @Test
+    void aStoppedDivertHoldsUpADrainAndAMoveOfItsTargetUntilItIsForgotten() {
+        stopADivert();
+        cluster.runUntil("Step 4", DRAIN);
+        assertStatus(DRAIN, "was stopped");
+        cluster.run(DRAIN + " --stop");
+        cluster.start("c");
+        cluster.run("topicMove -t Backlog --from a --to c");
+        assertStatus("topicMove -t Backlog", "was stopped");
+
+        admin("copyJobs --forget divert:G:Orders:Backlog -b " + cluster.master("a"));
+
+        cluster.run("topicMove -t Backlog --finish");
+    }
+
+    private List<String> stopADivert() {
+        List<String> backlog = cluster.send("Orders", 50);
+        cluster.history("Orders"); // waits until all are visible
+        cluster.createTopic("a", "Backlog", 2);
+        var slowly = new DivertOrder("G", "Orders", "Helpers", "Backlog", 1, true, false);
+        cluster.admin().copyJobs().divert(cluster.master("a"), slowly);
+        admin(DIVERT + " --stop");
+        return backlog;
+    }
+
+    @Test
+    void aMovingTopicCountsOnceAsLagAndAsBacklog() {
+        cluster.send("Orders", 10);
+        cluster.consume("G", "Orders");
+        cluster.send("Orders", 3);
+
+        for (String step : List.of("Step 4", "Step 5")) {
+            cluster.runUntil(step, MOVE);
+            assertLag(6);
+        }
+        cluster.run(MOVE);
+        assertLag(6);
+        cluster.consume("G", "Orders");
+        List<String> unread = cluster.send("Orders", 1);
+        cluster.history("Orders");
+        assertLag(2);
+
+        admin(DIVERT);
+
+        assertEquals(unread, sorted(cluster.consume("Helpers", "Backlog")));
+    }
+
+    private void assertLag(long expected) {
+        for (String options : List.of("", " -t Orders")) {
+            String progress = admin("consumerProgress -g G" + options);
+            assertTrue(progress.contains("Consume Diff Total: " + expected + "\n"), progress);
+        }
+        assertEquals(
+                expected,
+                cluster.admin().groups().progress("G", "Orders").offsetTable().values().stream()
+                        .mapToLong(it -> it.brokerOffset() - it.consumerOffset())
+                        .sum(),
+                "as RocketMQ's tools ask");
+    }
+
+    @Test
+    void aDrainPutsDeadLettersWhereTheyCanBeRedriven() {
+        List<String> dead = cluster.makeDeadLetters(5, "a", "b");
+        cluster.start("c");
+
+        cluster.run(DRAIN + " --to c");
+        cluster.admin().topics().delete(cluster.master("a"), DEAD_LETTERS);
+
+        admin("dlqRedrive -g Failing --all");
+        assertEquals(dead, sorted(cluster.history("%RETRY%Failing")));
+        admin("dlqRedrive -g Failing --all --toOrigin");
+        assertEquals(dead, sorted(cluster.consume("Failing", "Poison")));
+    }
+
+    @Test
+    void aRedriveFailsForAGroupThatPopsATopicWhichHasLeft() {
+        admin("updateSubGroup -g P -r 0 -b " + cluster.master("a"));
+        cluster.send("Orders", 1);
+        var group = new PoppingGroup(cluster.admin(), cluster.master("a"));
+        group.expire(group.pop(2).get(0));
+        Deadline.await(
+                () ->
+                        cluster.admin().topics().findRoute("%DLQ%P").isPresent()
+                                && cluster.history("%DLQ%P").size() == 1,
+                () -> "no dead letter");
+
+        for (String command : List.of(MOVE, MOVE + " --finish")) {
+            cluster.run(command);
+
+            CommandLineRun redrive = exactly("dlqRedrive -g P --all");
+
+            assertTrue(
+                    redrive.exitCode() != 0 && redrive.out().contains("topic 'Orders'"),
+                    redrive::toString);
+        }
+        cluster.run("topicExpand -t Orders -b a");
+        admin("dlqRedrive -g P --all");
+        assertEquals(1, group.pop(1).size());
+    }
+
+    @Test
+    void aMoveSaysWhatStaysBehind() {
+        cluster.makeDeadLetters(3, "a");
+
+        String output = cluster.run("topicMove -t Poison --to b --finish");
+
+        assertTrue(output.contains("3 dead letters of group 'Failing'"), output);
+    }
+
+    private void assertStatus(String command, String words) {
+        String status = cluster.run(command + " --status");
+        assertTrue(status.contains(words), status);
+    }
+
+    private String doctor() {
+        return exactly("doctor").out().replaceAll("\\s+", " ");
+    }
+
+    private String admin(String command) {
+        CommandLineRun run = exactly(command);
+        assertEquals(0, run.exitCode(), run::toString);
+        return run.out();
+    }
+
+    private CommandLineRun exactly(String command) {
+        return CommandLineRun.in(Map.of("NAMESRV_ADDR", cluster.nameServers()), command.split(" "));
+    }
+}

@@ -1,0 +1,82 @@
+package io.apogeemq.remoting.protocol.growth;
+
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Something unfinished that a broker holds, and what to do about it before its topic, or the broker,
+ * can go. GET_UNFINISHED_WORK (30075) is answered with a list of them.
+ *
+ * @param count of messages or the like; 0 only if there are none, else it may be too high
+ * @param words for the operator
+ * @param topic where the messages to carry are stored
+ * @param group whose they are
+ * @param ranges of that topic
+ * @param needs topics that must be on the same broker for the group to get them
+ */
+public record Work(
+        Fate fate,
+        long count,
+        String words,
+        String topic,
+        String group,
+        List<CopyRange> ranges,
+        List<String> needs)
+        implements JsonBody {
+    /** A fate of a later release is read as AWAITED. */
+    public enum Fate {
+        /** It must end where it is. */
+        AWAITED,
+        /** Its messages are copied to the other broker. */
+        CARRIED,
+        /** It stays behind, and the operator is told. */
+        LEFT
+    }
+
+    public static Work of(Fate fate, long count, String words) {
+        return new Work(fate, count, words, "", "", List.of(), List.of());
+    }
+
+    public static Work carried(
+            String topic, String group, List<CopyRange> ranges, List<String> needs) {
+        long count = ranges.stream().mapToLong(it -> it.endOffset() - it.fromOffset()).sum();
+        return new Work(Fate.CARRIED, count, "", topic, group, ranges, needs);
+    }
+
+    public static List<Work> listOf(byte[] body) {
+        return WireJson.object(body).arrayOrEmpty("work").toObjects(Work::read);
+    }
+
+    private static Work read(JsonObject in) {
+        String fate = in.requireString("fate");
+        return new Work(
+                Stream.of(Fate.values())
+                        .filter(it -> it.name().equals(fate))
+                        .findAny()
+                        .orElse(Fate.AWAITED),
+                in.requireLong("count"),
+                in.stringOr("words", ""),
+                in.stringOr("topic", ""),
+                in.stringOr("group", ""),
+                in.arrayOrEmpty("ranges").toObjects(CopyRange::read),
+                in.arrayOrEmpty("needs").toStrings());
+    }
+
+    @Override
+    public void write(JsonOut out) {
+        out.beginObject()
+                .member("count", count)
+                .member("fate", fate.name())
+                .member("group", group)
+                .strings("needs", needs)
+                .objects("ranges", ranges)
+                .member("topic", topic)
+                .member("words", words)
+                .endObject();
+    }
+}
