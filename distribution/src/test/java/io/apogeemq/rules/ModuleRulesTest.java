@@ -1,6 +1,5 @@
 package io.apogeemq.rules;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -12,7 +11,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import io.apogeemq.remoting.server.RequestRefused;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -181,10 +179,6 @@ class ModuleRulesTest {
         slices().matching("io.apogeemq.(**)")
                 .should()
                 .beFreeOfCycles()
-                // The guard refuses with the exception of request handlers.
-                .ignoreDependency(
-                        resideInAPackage("io.apogeemq.remoting.access"),
-                        equivalentTo(RequestRefused.class))
                 // Generated from templates, and a page may show a part of any other.
                 .ignoreDependency(
                         resideInAPackage("io.apogeemq.console.templates.."),

@@ -1,6 +1,6 @@
 package io.apogeemq.broker.access;
 
-import static io.apogeemq.remoting.server.RequestRefused.invalid;
+import static io.apogeemq.remoting.code.RequestRefused.invalid;
 
 import io.apogeemq.broker.access.UserChanges.Change;
 import io.apogeemq.common.access.PolicyType;

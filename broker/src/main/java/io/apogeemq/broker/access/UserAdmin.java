@@ -1,11 +1,12 @@
 package io.apogeemq.broker.access;
 
-import static io.apogeemq.remoting.server.RequestRefused.invalid;
+import static io.apogeemq.remoting.code.RequestRefused.invalid;
 
 import io.apogeemq.broker.access.UserChanges.Change;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.User;
 import io.apogeemq.common.access.UserType;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
@@ -13,7 +14,6 @@ import io.apogeemq.remoting.protocol.user.ListUsersRequestHeader;
 import io.apogeemq.remoting.protocol.user.UserInfo;
 import io.apogeemq.remoting.protocol.user.UserRequestHeader;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.remoting.server.RequestRefused;
 import java.util.List;
 import java.util.Locale;
 

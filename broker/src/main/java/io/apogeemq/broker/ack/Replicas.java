@@ -1,6 +1,6 @@
 package io.apogeemq.broker.ack;
 
-import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.remoting.code.RequestRefused;
 import java.util.Optional;
 
 /**

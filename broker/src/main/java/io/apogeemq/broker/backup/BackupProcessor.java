@@ -1,5 +1,6 @@
 package io.apogeemq.broker.backup;
 
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.backup.BackupRangeRequestHeader;
@@ -8,7 +9,6 @@ import io.apogeemq.remoting.protocol.backup.BackupTables;
 import io.apogeemq.remoting.protocol.backup.BeginBackupResponseHeader;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.replica.RecordMark;

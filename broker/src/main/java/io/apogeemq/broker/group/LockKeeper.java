@@ -1,10 +1,10 @@
 package io.apogeemq.broker.group;
 
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.remoting.server.RequestRefused;
 import java.util.function.Supplier;
 
 /** What a broker does about queue locks beside noting them in {@link QueueLocks}; by default nothing. */

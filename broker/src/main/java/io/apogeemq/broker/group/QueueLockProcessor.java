@@ -7,12 +7,12 @@ import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
 import io.apogeemq.remoting.protocol.lock.LockBatchResponseBody;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.remoting.server.RequestRefused;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package io.apogeemq.broker.growth;
 
-import static io.apogeemq.remoting.server.RequestRefused.invalid;
+import static io.apogeemq.remoting.code.RequestRefused.invalid;
 
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.OffsetFeature;
@@ -10,6 +10,7 @@ import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.growth.GroupOffsets;
@@ -17,7 +18,6 @@ import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import io.apogeemq.remoting.protocol.growth.GrowthStep;
 import io.apogeemq.remoting.protocol.growth.TopicChange;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageStore;
 import java.util.ArrayList;
 import java.util.HashMap;

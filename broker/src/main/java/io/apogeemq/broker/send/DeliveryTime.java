@@ -2,7 +2,7 @@ package io.apogeemq.broker.send;
 
 import io.apogeemq.broker.send.PropertyNames.Treatment;
 import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.remoting.code.RequestRefused;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 

@@ -1,7 +1,7 @@
 package io.apogeemq.broker.send;
 
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.server.RequestRefused;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 

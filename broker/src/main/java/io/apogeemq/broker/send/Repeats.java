@@ -2,8 +2,8 @@ package io.apogeemq.broker.send;
 
 import io.apogeemq.broker.dedup.Deduplicator;
 import io.apogeemq.broker.dedup.NamedCopies;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.server.RequestProcessor;
-import io.apogeemq.remoting.server.RequestRefused;
 
 /**
  * The third step of a send: finds the messages that are stored already. An io thread can only prove

@@ -1,9 +1,9 @@
 package io.apogeemq.broker.send;
 
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
-import io.apogeemq.remoting.server.RequestRefused;
 import java.util.function.Supplier;
 
 /**

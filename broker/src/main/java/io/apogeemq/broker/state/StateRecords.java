@@ -1,6 +1,6 @@
 package io.apogeemq.broker.state;
 
-import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.remoting.code.RequestRefused;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -11,7 +11,7 @@ import io.apogeemq.broker.state.JournalFixture;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
-import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.remoting.code.RequestRefused;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import io.apogeemq.broker.state.JournalFixture;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicFilterType;
-import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.remoting.code.RequestRefused;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

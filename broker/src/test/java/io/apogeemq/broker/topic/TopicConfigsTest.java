@@ -9,7 +9,7 @@ import io.apogeemq.broker.state.JournalFixture;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.store.RefusingFiles;
 import io.apogeemq.store.file.StoreFile;
 import java.io.IOException;

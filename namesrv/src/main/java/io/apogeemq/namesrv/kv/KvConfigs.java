@@ -1,12 +1,12 @@
 package io.apogeemq.namesrv.kv;
 
 import io.apogeemq.common.io.AtomicFile;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.json.WireJsonException;
-import io.apogeemq.remoting.server.RequestRefused;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;

@@ -1,5 +1,6 @@
 package io.apogeemq.namesrv.kv;
 
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -9,7 +10,6 @@ import io.apogeemq.remoting.protocol.namesrv.KvKeyHeader;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.protocol.namesrv.PutKvConfigRequestHeader;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.remoting.server.RequestRefused;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.apogeemq.namesrv.route;
 
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.server.RequestRefused;
 import java.util.function.Function;
 
 /** Parses request bodies; an invalid one is answered as the caller's error and not logged. */

@@ -1,5 +1,6 @@
 package io.apogeemq.namesrv.route;
 
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.DataVersion;
@@ -7,7 +8,6 @@ import io.apogeemq.remoting.protocol.register.BrokerAddressHeader;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.register.QueryDataVersionResponseHeader;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.remoting.server.RequestRefused;
 import java.util.Optional;
 
 /**

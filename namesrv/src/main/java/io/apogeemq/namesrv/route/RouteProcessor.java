@@ -2,6 +2,7 @@ package io.apogeemq.namesrv.route;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.namesrv.kv.KvConfigs;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.route.BrokerData;
@@ -10,7 +11,6 @@ import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
-import io.apogeemq.remoting.server.RequestRefused;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

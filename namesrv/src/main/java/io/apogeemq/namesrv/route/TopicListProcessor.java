@@ -1,12 +1,12 @@
 package io.apogeemq.namesrv.route;
 
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.namesrv.GetTopicsByClusterRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.TopicList;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.remoting.server.RequestRefused;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

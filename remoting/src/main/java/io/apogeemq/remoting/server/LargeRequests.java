@@ -2,6 +2,7 @@ package io.apogeemq.remoting.server;
 
 import io.apogeemq.common.budget.Charge;
 import io.apogeemq.common.budget.Holding;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 

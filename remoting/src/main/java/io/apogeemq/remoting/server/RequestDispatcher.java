@@ -3,6 +3,7 @@ package io.apogeemq.remoting.server;
 import io.apogeemq.common.budget.Refusal;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.access.Signers;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.HeaderFieldException;
 import io.apogeemq.remoting.command.RemotingCommand;

@@ -3,7 +3,7 @@ package io.apogeemq.broker.copyjob.redrive;
 import static io.apogeemq.common.access.Action.GET;
 import static io.apogeemq.common.access.Action.SUB;
 import static io.apogeemq.common.access.Action.UPDATE;
-import static io.apogeemq.remoting.server.RequestRefused.invalid;
+import static io.apogeemq.remoting.code.RequestRefused.invalid;
 
 import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.common.group.GroupName;

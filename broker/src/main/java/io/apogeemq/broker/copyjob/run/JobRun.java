@@ -1,13 +1,13 @@
 package io.apogeemq.broker.copyjob.run;
 
 import io.apogeemq.broker.copyjob.run.JobSpec.Wish;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.copyjob.CopyStatus.State;
 import io.apogeemq.remoting.protocol.copyjob.QueueBounds;
 import io.apogeemq.remoting.protocol.copyjob.QueueProgress;
-import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageStore;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.apogeemq.broker.copyjob.run;
 
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.broker.state.StateJournal;
-import io.apogeemq.remoting.server.RequestRefused;
+import io.apogeemq.remoting.code.RequestRefused;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

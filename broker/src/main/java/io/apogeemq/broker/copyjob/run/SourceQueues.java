@@ -1,11 +1,11 @@
 package io.apogeemq.broker.copyjob.run;
 
 import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.copyjob.QueueBounds;
 import io.apogeemq.remoting.protocol.copyjob.ReadForCopyResponseHeader;
-import io.apogeemq.remoting.server.RequestRefused;
 import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;

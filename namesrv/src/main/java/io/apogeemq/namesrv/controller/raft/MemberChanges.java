@@ -1,8 +1,8 @@
 package io.apogeemq.namesrv.controller.raft;
 
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.server.RequestRefused;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;

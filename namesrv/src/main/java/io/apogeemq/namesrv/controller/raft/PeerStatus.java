@@ -2,6 +2,7 @@ package io.apogeemq.namesrv.controller.raft;
 
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -9,7 +10,6 @@ import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
-import io.apogeemq.remoting.server.RequestRefused;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
-package io.apogeemq.remoting.server;
+package io.apogeemq.remoting.code;
 
-import io.apogeemq.remoting.code.ResponseCode;
 
 /** Rejects a request with a response code and an explanation. */
 public final class RequestRefused extends RuntimeException {
