@@ -51,20 +51,19 @@ public final class DelayedCount {
                 Objects.requireNonNullElse(
                         searches.remove(scope.topic()), new Search(timersFrom(), 0));
         Deadline deadline = Deadline.after(SEARCH_TIME, clock);
-        long found = 0;
-        for (long next = search.nextSecond; found == 0 && next != WaitingTimerList.END; ) {
-            if (deadline.hasPassed()) {
-                searches.put(scope.topic(), new Search(search.timersFrom, next));
-                return Stream.of(Work.of(Work.Fate.AWAITED, 1, "the timers are being searched"));
-            }
-            WaitingTimerList part =
+        long found;
+        long next = search.nextSecond;
+        do {
+            var page =
                     listed.find(
                             new ListTimersRequestHeader(scope.topic(), next, Integer.MAX_VALUE));
-            found =
-                    scope.isAll() && !part.timers().isEmpty()
-                            ? Math.max(part.timers().size(), part.waiting())
-                            : part.timers().size();
-            next = part.nextSecond();
+            found = page.timers().size();
+            found = scope.isAll() && found > 0 ? Math.max(found, page.waiting()) : found;
+            next = page.nextSecond();
+        } while (found == 0 && next != WaitingTimerList.END && !deadline.hasPassed());
+        if (found == 0 && next != WaitingTimerList.END) {
+            searches.put(scope.topic(), new Search(search.timersFrom, next));
+            return Stream.of(Work.of(Work.Fate.AWAITED, 1, "the timers are being searched"));
         }
         long count = found + unlisted(scope, search.timersFrom);
         return Stream.of(

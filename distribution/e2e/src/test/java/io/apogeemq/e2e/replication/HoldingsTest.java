@@ -10,7 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.client.producer.Producer;
+import io.apogeemq.client.producer.TransactionProducer;
+import io.apogeemq.client.producer.TransactionState;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -18,12 +22,15 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.copyjob.DivertOrder;
 import io.apogeemq.remoting.protocol.growth.Setting;
+import io.apogeemq.remoting.protocol.growth.Work;
 import io.apogeemq.remoting.protocol.pop.RequestMode;
 import io.apogeemq.remoting.protocol.pop.RequestModes;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -91,6 +98,20 @@ class HoldingsTest {
         cluster.run(DRAIN);
 
         assertEverythingOn("b");
+    }
+
+    @Test
+    void aPromotedSlaveHasTheSettingsAndDeletesThem() {
+        cluster.startPair("c");
+        setEverythingOn("a");
+        cluster.run("topicExpand -t Orders -b c");
+
+        cluster.disturb("c");
+
+        assertEverythingOn("c");
+        cluster.admin().topics().delete(cluster.master("c"), "Orders");
+        assertEquals(List.of(), modes("c"));
+        assertEquals(Map.of(), cluster.offsets("c", "G", "Orders"));
     }
 
     @Test
@@ -327,6 +348,69 @@ class HoldingsTest {
         String output = cluster.run("topicMove -t Poison --to b --finish");
 
         assertTrue(output.contains("3 dead letters of group 'Failing'"), output);
+    }
+
+    @Test
+    void aTimerIsFoundBehindManyOfOtherTopics() {
+        cluster.createTopic("a", "Other", 1);
+        cluster.createTopic("a", "Idle", 1);
+        try (Producer producer = cluster.producer()) {
+            for (int minutes = 1;
+                    minutes <= 450;
+                    minutes++) { // more than two answers of LIST_TIMERS search
+                producer.send(
+                        Message.builder("Other")
+                                .body("x")
+                                .deliverAfter(Duration.ofMinutes(60 + minutes))
+                                .build());
+            }
+            producer.send(
+                    Message.builder("Orders").body("x").deliverAfter(Duration.ofHours(10)).build());
+        }
+
+        awaitWork("Orders", List.of("1 delayed messages or retries are not due yet"));
+        awaitWork("Idle", List.of());
+    }
+
+    @Test
+    void aTransactionThatWasGivenUpIsLeftBehindByItsOwnTopicOnly() {
+        cluster.createTopic("a", "Idle", 1);
+        cluster.admin()
+                .cluster()
+                .updateBrokerConfig(
+                        cluster.master("a"),
+                        Map.of(
+                                "transactionTimeOut",
+                                "100",
+                                "transactionCheckInterval",
+                                "100",
+                                "transactionCheckMax",
+                                "1"));
+        try (TransactionProducer transactions =
+                TransactionProducer.builder()
+                        .sending(Producer.builder().nameServers(cluster.nameServers()).group("T"))
+                        .checker(half -> TransactionState.UNKNOWN)
+                        .build()) {
+            transactions.send(
+                    Message.builder("Orders").body("x").build(), id -> TransactionState.UNKNOWN);
+
+            awaitWork(
+                    "Orders",
+                    List.of("1 transactions that were given up, in TRANS_CHECK_MAX_TIME_TOPIC"));
+        }
+
+        awaitWork("Idle", List.of());
+        assertTrue(cluster.run(MOVE + " --dryRun").contains("Broker 'a' keeps 1 transactions"));
+        assertTrue(cluster.run(DRAIN).contains("Broker 'a' keeps 1 transactions"));
+    }
+
+    private void awaitWork(String topic, List<String> words) {
+        Supplier<List<String>> work =
+                () ->
+                        cluster.admin().growth().unfinished(cluster.master("a"), topic).stream()
+                                .map(Work::words)
+                                .toList();
+        Deadline.await(() -> work.get().equals(words), () -> work.get().toString());
     }
 
     private void assertStatus(String command, String words) {
