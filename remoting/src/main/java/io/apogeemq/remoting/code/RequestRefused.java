@@ -1,6 +1,5 @@
 package io.apogeemq.remoting.code;
 
-
 /** Rejects a request with a response code and an explanation. */
 public final class RequestRefused extends RuntimeException {
     private static final long serialVersionUID = 1L;
