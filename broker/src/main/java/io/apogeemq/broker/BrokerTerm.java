@@ -147,7 +147,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             new RetryFeature(core, delays);
             pulls = new PullFeature(core, () -> config.pull(), flow, replication::slavesRead);
             var pops = new PopFeature(core, delays, flow, pulls);
-            new CopyJobFeature(core, delays, pulls, pops);
+            new CopyJobFeature(core, delays, pops);
             new GrowthFeature(core, delays);
             new QueryFeature(host, state);
             follower = new FollowerFeature(core, election, storeChanges, replication, delays);

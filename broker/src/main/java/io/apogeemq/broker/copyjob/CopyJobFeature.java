@@ -14,15 +14,12 @@ import io.apogeemq.broker.copyjob.redrive.RedriveFeature;
 import io.apogeemq.broker.copyjob.redrive.RedriveTargets;
 import io.apogeemq.broker.copyjob.run.CopyEngine;
 import io.apogeemq.broker.copyjob.run.JobTable;
-import io.apogeemq.broker.copyjob.run.SourceQueues;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.pop.PopFeature;
-import io.apogeemq.broker.pull.PullFeature;
 import io.apogeemq.broker.state.StateFeature;
-import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.store.MessageStore;
 import java.util.Optional;
@@ -36,10 +33,9 @@ public final class CopyJobFeature {
     private final JobTable jobs;
     private final HoldTable holds;
 
-    public CopyJobFeature(Core core, DelayFeature delays, PullFeature pulls, PopFeature pops) {
+    public CopyJobFeature(Core core, DelayFeature delays, PopFeature pops) {
         FeatureHost host = core.host();
         StateFeature state = core.state();
-        TopicFeature topics = core.topics();
         jobs = JOBS.in(host, () -> state.journal().open(new JobTable()));
         holds = HOLDS.in(host, () -> state.journal().open(new HoldTable()));
         MessageStore store = host.store();
@@ -60,40 +56,18 @@ public final class CopyJobFeature {
 
         var targets =
                 new RedriveTargets(
-                        topics.configs(),
-                        topics.system(),
+                        core.topics().configs(),
+                        core.topics().system(),
                         pops::retryTopicForRedrive,
                         (group, topic) ->
                                 core.offsets().committed().topicsOf(group).contains(topic));
-        Optional<CopyEngine> engine =
-                host.onMaster(() -> engine(host, state, topics, delays, targets));
+        Optional<CopyEngine> engine = host.onMaster(() -> engine(core, delays, targets));
         new RedriveFeature(core, engine, targets);
 
-        var rules = new CopyRules(brokerName, topics.system());
-        var source =
-                new SourceProcessor(
-                        new SourceQueues(store, topics.configs()), holds, rules, state, store);
-        var processor =
-                engine.map(
-                        it ->
-                                new CopyJobProcessor(
-                                        it,
-                                        holds,
-                                        rules,
-                                        new CopySpace(store),
-                                        state.confirmations()));
-        var divert =
-                engine.map(
-                        it ->
-                                new DivertProcessor(
-                                        it,
-                                        rules,
-                                        store,
-                                        state,
-                                        topics.configs(),
-                                        core.groups(),
-                                        core.offsets(),
-                                        pulls.longPolls()::wakeGroup));
+        var rules = new CopyRules(brokerName, core.topics().system());
+        var source = new SourceProcessor(core, holds, rules);
+        var processor = engine.map(it -> new CopyJobProcessor(core, it, holds, rules));
+        var divert = engine.map(it -> new DivertProcessor(core, it, rules));
         host.serve(
                 COPY_JOB,
                 processor.map(host::ifConfirmed),
@@ -110,12 +84,8 @@ public final class CopyJobFeature {
         host.serve(HOLD_FOR_COPY, host.ifConfirmed(source::hold), Permission.SERVER, ADMIN, MASTER);
     }
 
-    private CopyEngine engine(
-            FeatureHost host,
-            StateFeature state,
-            TopicFeature topics,
-            DelayFeature delays,
-            RedriveTargets targets) {
+    private CopyEngine engine(Core core, DelayFeature delays, RedriveTargets targets) {
+        FeatureHost host = core.host();
         LiveConfig live = host.live();
         var maxBodyBytes = new AtomicInteger(maxBodyBytes(live));
         live.onChange(() -> maxBodyBytes.set(maxBodyBytes(live)));
@@ -124,9 +94,9 @@ public final class CopyJobFeature {
                         host.identity().brokerName(),
                         host.store(),
                         delays.deliveries().copier(),
-                        topics.configs(),
-                        state.journal(),
-                        state.confirmations(),
+                        core.topics().configs(),
+                        core.state().journal(),
+                        core.state().confirmations(),
                         maxBodyBytes::get,
                         host::nameServers,
                         host.client(),

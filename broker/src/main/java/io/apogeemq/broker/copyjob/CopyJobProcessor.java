@@ -14,10 +14,12 @@ import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.STOP;
 import io.apogeemq.broker.copyjob.run.CopyEngine;
 import io.apogeemq.broker.copyjob.run.Job;
 import io.apogeemq.broker.copyjob.run.JobSpec;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.redelivery.PopRetries;
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
@@ -52,17 +54,12 @@ final class CopyJobProcessor implements RequestProcessor {
     private final CopySpace space;
     private final Confirmations confirmations;
 
-    CopyJobProcessor(
-            CopyEngine engine,
-            HoldTable holds,
-            CopyRules rules,
-            CopySpace space,
-            Confirmations confirmations) {
+    CopyJobProcessor(Core core, CopyEngine engine, HoldTable holds, CopyRules rules) {
         this.engine = engine;
         this.holds = holds;
         this.rules = rules;
-        this.space = space;
-        this.confirmations = confirmations;
+        this.space = new CopySpace(core.host().store());
+        this.confirmations = core.state().confirmations();
     }
 
     @Override
@@ -93,7 +90,7 @@ final class CopyJobProcessor implements RequestProcessor {
                     engine.forget(name, request.fields().has(CopyJobRequestHeader.KEEPS_NAME));
             case RELEASE -> release(name);
             default ->
-                    throw CopyRules.invalid(
+                    throw RequestRefused.invalid(
                             "the action must be size, check, start, status, finish, stop, forget or release");
         }
         Confirmations.answer(confirmations.confirm(), reply, list(name));

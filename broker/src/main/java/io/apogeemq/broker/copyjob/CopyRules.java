@@ -1,5 +1,7 @@
 package io.apogeemq.broker.copyjob;
 
+import static io.apogeemq.remoting.code.RequestRefused.invalid;
+
 import io.apogeemq.broker.copyjob.redrive.Redrives;
 import io.apogeemq.broker.topic.SystemTopics;
 import io.apogeemq.common.topic.TopicName;
@@ -125,9 +127,5 @@ final class CopyRules {
                             + queueOffset
                             + "' at least 0");
         }
-    }
-
-    static RequestRefused invalid(String remark) {
-        return new RequestRefused(ResponseCode.INVALID_PARAMETER, remark);
     }
 }

@@ -43,7 +43,7 @@ final class CopySpace {
             throw new UncheckedIOException("the free space of the log's disk can't be read", e);
         }
         if (neededBytes > room) {
-            throw CopyRules.invalid(
+            throw RequestRefused.invalid(
                     "the copies need about "
                             + (neededBytes >> 20)
                             + " MiB, but after "

@@ -1,11 +1,12 @@
 package io.apogeemq.broker.copyjob;
 
-import static io.apogeemq.broker.copyjob.CopyRules.invalid;
 import static io.apogeemq.common.access.Action.UPDATE;
+import static io.apogeemq.remoting.code.RequestRefused.invalid;
 
 import io.apogeemq.broker.copyjob.run.CopyEngine;
 import io.apogeemq.broker.copyjob.run.Job;
 import io.apogeemq.broker.copyjob.run.JobProgress;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.GroupReset;
@@ -35,7 +36,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
@@ -64,27 +64,16 @@ final class DivertProcessor implements RequestProcessor {
     private final TopicConfigs topics;
     private final GroupFeature groups;
     private final OffsetFeature offsets;
-    private final BiConsumer<String, String> wakePulls;
 
-    /** @param wakePulls ends the waiting pulls of a group in a topic */
-    DivertProcessor(
-            CopyEngine engine,
-            CopyRules rules,
-            MessageStore store,
-            StateFeature state,
-            TopicConfigs topics,
-            GroupFeature groups,
-            OffsetFeature offsets,
-            BiConsumer<String, String> wakePulls) {
+    DivertProcessor(Core core, CopyEngine engine, CopyRules rules) {
         this.engine = engine;
         this.rules = rules;
-        this.store = store;
+        this.store = core.host().store();
         this.space = new CopySpace(store);
-        this.state = state;
-        this.topics = topics;
-        this.groups = groups;
-        this.offsets = offsets;
-        this.wakePulls = wakePulls;
+        this.state = core.state();
+        this.topics = core.topics().configs();
+        this.groups = core.groups();
+        this.offsets = core.offsets();
     }
 
     @Override
@@ -103,12 +92,7 @@ final class DivertProcessor implements RequestProcessor {
         }
         if (order.dryRun()) {
             CopyStatus status = existing.map(Job::status).orElseGet(() -> unstarted(planned));
-            reply.send(
-                    RemotingCommand.response(
-                            ResponseCode.SUCCESS,
-                            null,
-                            null,
-                            new CopyJobList(List.of(status)).toJson()));
+            reply.succeedWith(new CopyJobList(List.of(status)));
             return;
         }
         start(order, planned);
@@ -220,7 +204,7 @@ final class DivertProcessor implements RequestProcessor {
                     placeTargetGroup(order);
                     return entries;
                 });
-        wakePulls.accept(order.group(), order.topic());
+        offsets.wakePulls(order.group(), order.topic());
     }
 
     /** A new consumer starts at the end of a queue unless its group has an offset. That offset precedes the job in the log. */

@@ -2,6 +2,7 @@ package io.apogeemq.broker.copyjob;
 
 import io.apogeemq.broker.copyjob.run.SourceBatch;
 import io.apogeemq.broker.copyjob.run.SourceQueues;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
@@ -32,17 +33,12 @@ final class SourceProcessor {
     private final StateFeature state;
     private final MessageStore store;
 
-    SourceProcessor(
-            SourceQueues queues,
-            HoldTable holds,
-            CopyRules rules,
-            StateFeature state,
-            MessageStore store) {
-        this.queues = queues;
+    SourceProcessor(Core core, HoldTable holds, CopyRules rules) {
+        this.queues = new SourceQueues(core.host().store(), core.topics().configs());
         this.holds = holds;
         this.rules = rules;
-        this.state = state;
-        this.store = store;
+        this.state = core.state();
+        this.store = core.host().store();
     }
 
     void read(RemotingCommand request, Reply reply) {

@@ -10,7 +10,6 @@ import static io.apogeemq.remoting.code.RequestCode.GET_TIMER_CHECK_POINT;
 import static io.apogeemq.remoting.code.RequestCode.LIST_TIMERS;
 import static io.apogeemq.remoting.code.RequestCode.RECALL_MESSAGE;
 
-import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.send.SendConfig;
@@ -24,20 +23,18 @@ import java.util.Optional;
 
 /** Delayed messages and timers. A master delivers them; a slave keeps a copy of its progress. */
 public final class DelayFeature {
-    private final FeatureHost host;
     private final Optional<Deliveries> deliveries;
     private final Optional<DelayedCount> waiting;
     private final Optional<TimerProgress> copiedProgress;
 
     public DelayFeature(Core core, StoreConfig store, TimerConfig config, SendConfig send) {
         FeatureHost host = core.host();
-        this.host = host;
         deliveries =
                 host.onMaster(() -> new Deliveries(host, store, config, core.topics().configs()));
         copiedProgress =
                 host.isMaster() ? Optional.empty() : Optional.of(new TimerProgress(host.store()));
 
-        var recall = timers().map(it -> newRecall(it, core.acks(), send));
+        var recall = timers().map(it -> new RecallProcessor(core, it, send.regionId()));
         var admin =
                 timers().map(it -> new TimerAdmin(host.store(), it, host.identity().brokerName()));
         waiting = admin.map(it -> new DelayedCount(host, deliveries(), it));
@@ -57,11 +54,6 @@ public final class DelayFeature {
                 Permission.cluster(GET).orServer(),
                 ADMIN,
                 ANY_ROLE);
-    }
-
-    private RecallProcessor newRecall(Timers timers, AckPolicy acks, SendConfig send) {
-        return new RecallProcessor(
-                host.store(), acks, timers, host.identity(), send.regionId(), host.clock());
     }
 
     /** Only a master has them. */

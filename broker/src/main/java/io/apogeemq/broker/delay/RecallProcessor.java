@@ -1,7 +1,7 @@
 package io.apogeemq.broker.delay;
 
 import io.apogeemq.broker.ack.AckPolicy;
-import io.apogeemq.broker.config.BrokerIdentity;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
@@ -39,20 +39,14 @@ public final class RecallProcessor implements RequestProcessor {
     private final HostAddress host;
     private final Clock clock;
 
-    public RecallProcessor(
-            MessageAppends store,
-            AckPolicy ackPolicy,
-            Timers timers,
-            BrokerIdentity identity,
-            String regionId,
-            Clock clock) {
-        this.store = store;
-        this.ackPolicy = ackPolicy;
+    public RecallProcessor(Core core, Timers timers, String regionId) {
+        this.store = core.host().store();
+        this.ackPolicy = core.acks();
         this.timers = timers;
-        this.brokerName = identity.brokerName();
+        this.brokerName = core.host().identity().brokerName();
         this.regionId = regionId;
-        this.host = identity.storeHost();
-        this.clock = clock;
+        this.host = core.host().identity().storeHost();
+        this.clock = core.host().clock();
     }
 
     @Override

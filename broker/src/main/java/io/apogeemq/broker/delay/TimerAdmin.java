@@ -2,7 +2,6 @@ package io.apogeemq.broker.delay;
 
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.message.PropertyKeys;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.send.RecallHandle;
@@ -43,16 +42,13 @@ public final class TimerAdmin {
 
     public void list(RemotingCommand request, Reply reply) {
         ListTimersRequestHeader asked = ListTimersRequestHeader.read(request.fields());
-        reply.send(
-                RemotingCommand.response(ResponseCode.SUCCESS, null, null, find(asked).toJson()));
+        reply.succeedWith(find(asked));
     }
 
     /** Handles GET_TIMER_CHECK_POINT (60) of RocketMQ's slaves. */
     public void progress(RemotingCommand request, Reply reply) {
         byte[] progress = timers.look(TimerStore::peerProgress);
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS, null, CommandHeader.EMPTY, progress));
+        reply.succeed(CommandHeader.EMPTY, progress);
     }
 
     WaitingTimerList find(ListTimersRequestHeader asked) {

@@ -59,15 +59,12 @@ final class PauseProcessor implements RequestProcessor {
         String group = header.group();
         String topic = header.topic();
         if (header.readable().isEmpty()) {
-            reply.send(
-                    RemotingCommand.response(
-                            ResponseCode.SUCCESS, null, null, state(group, topic)));
+            reply.succeed(null, state(group, topic));
             return;
         }
         boolean isReadable = header.readable().equalsIgnoreCase("true");
         if (!isReadable && !header.readable().equalsIgnoreCase("false")) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER, "field 'readable' must be true or false");
+            throw RequestRefused.invalid("field 'readable' must be true or false");
         }
         if (!isMaster) {
             throw new RequestRefused(
@@ -97,7 +94,7 @@ final class PauseProcessor implements RequestProcessor {
         String topic = pause.topic();
         Optional<String> problem = GroupName.problem(group).or(() -> TopicName.problem(topic));
         if (problem.isPresent()) {
-            throw new RequestRefused(ResponseCode.INVALID_PARAMETER, problem.get());
+            throw RequestRefused.invalid(problem.get());
         }
         confirmations.requireReplicas();
         if (!isReadable && !groups.isReadForbidden(group, topic)) {

@@ -3,6 +3,7 @@ package io.apogeemq.broker.group;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.config.BrokerIdentity;
+import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.query.ViewMessageProcessor;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -51,16 +52,12 @@ final class ClientRelay {
     private final BrokerIdentity identity;
 
     ClientRelay(
-            ConsumerGroups consumers,
-            GroupConfigs groups,
-            TopicConfigs topics,
-            MessageReads store,
-            BrokerIdentity identity) {
+            FeatureHost host, ConsumerGroups consumers, GroupConfigs groups, TopicConfigs topics) {
         this.consumers = requireNonNull(consumers, "consumers");
         this.groups = requireNonNull(groups, "groups");
         this.topics = requireNonNull(topics, "topics");
-        this.store = requireNonNull(store, "store");
-        this.identity = requireNonNull(identity, "identity");
+        this.store = host.store();
+        this.identity = host.identity();
     }
 
     /** Handles GET_CONSUMER_RUNNING_INFO (307). */

@@ -84,9 +84,7 @@ final class GroupAdmin {
         if (!setting.isDefault()) {
             var wanted = SubscriptionGroupConfigJson.read(WireJson.object(setting.value()));
             if (!wanted.groupName().equals(name)) {
-                throw new RequestRefused(
-                        ResponseCode.INVALID_PARAMETER,
-                        "the " + setting.name() + " name another group");
+                throw RequestRefused.invalid("the " + setting.name() + " name another group");
             }
             save(List.of(wanted), reply);
         } else if (groups.findOrNull(name) == null) {
@@ -111,7 +109,7 @@ final class GroupAdmin {
             GroupName.problem(group.groupName())
                     .ifPresent(
                             problem -> {
-                                throw new RequestRefused(ResponseCode.INVALID_PARAMETER, problem);
+                                throw RequestRefused.invalid(problem);
                             });
             group.attributes().forEach(GroupAdmin::requireValidQuota);
         }
@@ -153,9 +151,7 @@ final class GroupAdmin {
                         : Optional.of(
                                 "is not known; known are " + String.join(", ", Quota.ATTRIBUTES));
         if (problem.isPresent()) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
-                    "group attribute '" + key + "' " + problem.get());
+            throw RequestRefused.invalid("group attribute '" + key + "' " + problem.get());
         }
     }
 
@@ -184,12 +180,7 @@ final class GroupAdmin {
                                 table.dataVersion(),
                                 page(table.groups(), header.groupSeq(), header.maxGroupNum()),
                                 table.forbiddenTable());
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS,
-                        null,
-                        new GetAllSubscriptionGroupResponseHeader(total),
-                        page.toJson()));
+        reply.succeed(new GetAllSubscriptionGroupResponseHeader(total), page.toJson());
     }
 
     private static Map<String, SubscriptionGroupConfig> page(

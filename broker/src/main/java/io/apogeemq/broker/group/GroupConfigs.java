@@ -211,8 +211,7 @@ public final class GroupConfigs implements StateTable {
                             + "] does not exist, create it (mqadmin updateSubGroup)");
         }
         if (!resumes && topics.size() > MAX_FORBIDDEN_TOPICS) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "group '"
                             + group
                             + "' is paused on "

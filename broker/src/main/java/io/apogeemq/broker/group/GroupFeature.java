@@ -184,9 +184,7 @@ public final class GroupFeature {
                 ADMIN,
                 ANY_ROLE);
 
-        var relay =
-                new ClientRelay(
-                        consumers(), configs(), topics.configs(), host.store(), host.identity());
+        var relay = new ClientRelay(host, consumers(), configs(), topics.configs());
         host.serve(
                 GET_CONSUMER_RUNNING_INFO,
                 relay::runningInfo,

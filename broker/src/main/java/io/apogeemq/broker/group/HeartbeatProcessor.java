@@ -163,8 +163,7 @@ public final class HeartbeatProcessor {
             names += 1 + consumer.subscriptionDataSet().size();
         }
         if (names > MAX_NAMES) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "heartbeat of client '"
                             + data.clientId()
                             + "' names '"
@@ -229,6 +228,6 @@ public final class HeartbeatProcessor {
             consumers.leave(header.consumerGroup(), header.clientId(), reply.connection());
             onLeft.accept(header.consumerGroup(), reply.connection());
         }
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+        reply.succeed();
     }
 }

@@ -78,8 +78,7 @@ public final class QueueLockProcessor {
     private LockBatchRequestBody read(RemotingCommand request) {
         LockBatchRequestBody all = LockBatchRequestBody.fromJson(request.bodyBytes());
         if (all.consumerGroup().length() + all.clientId().length() > MAX_NAME_CHARS) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "group and client id of a queue lock may have "
                             + MAX_NAME_CHARS
                             + " characters together");
@@ -107,6 +106,6 @@ public final class QueueLockProcessor {
         LockBatchRequestBody given = read(request);
         locks.unlock(given.consumerGroup(), given.clientId(), given.mqSet());
         keeper.unlocked(given);
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+        reply.succeed();
     }
 }

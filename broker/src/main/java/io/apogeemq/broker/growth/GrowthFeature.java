@@ -38,8 +38,7 @@ public final class GrowthFeature {
                                                         name)));
         core.holds(plans.name()).deletedWithTopic(plans::entriesForDeleted);
 
-        var steps =
-                new StepProcessor(plans, core.state(), core.topics(), core.offsets(), host.store());
+        var steps = new StepProcessor(core, plans);
         var held = host.onMaster(() -> new HoldingsProcessor(core, plans, delays.waiting()));
         Permission looking = Permission.cluster(GET);
         host.serve(GET_GROWTH_PLANS, steps::list, looking, ADMIN, ANY_ROLE);

@@ -7,7 +7,6 @@ import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.growth.GroupOffsets;
 import io.apogeemq.remoting.protocol.growth.PendingWork;
@@ -68,8 +67,7 @@ final class HoldingsProcessor {
     }
 
     private static RequestRefused unknown(Setting setting) {
-        return new RequestRefused(
-                ResponseCode.INVALID_PARAMETER,
+        return RequestRefused.invalid(
                 "this broker does not know the "
                         + setting.name()
                         + ": check the name, or upgrade it");

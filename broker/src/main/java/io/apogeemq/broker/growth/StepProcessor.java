@@ -2,6 +2,7 @@ package io.apogeemq.broker.growth;
 
 import static io.apogeemq.remoting.code.RequestRefused.invalid;
 
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.state.StateEntry;
@@ -58,17 +59,12 @@ final class StepProcessor {
     private final OffsetFeature offsets;
     private final MessageStore store;
 
-    StepProcessor(
-            GrowthPlans plans,
-            StateFeature state,
-            TopicFeature topics,
-            OffsetFeature offsets,
-            MessageStore store) {
+    StepProcessor(Core core, GrowthPlans plans) {
         this.plans = plans;
-        this.state = state;
-        this.topics = topics;
-        this.offsets = offsets;
-        this.store = store;
+        this.state = core.state();
+        this.topics = core.topics();
+        this.offsets = core.offsets();
+        this.store = core.host().store();
     }
 
     void list(RemotingCommand request, Reply reply) {

@@ -2,6 +2,7 @@ package io.apogeemq.broker.lag;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.RetentionKeys;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.WaitingRetries;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.ConsumerGroup;
@@ -70,23 +71,15 @@ final class LagCalculator {
     private final Map<Row, Pace> paces = new ConcurrentHashMap<>();
 
     /** @param retries of a master */
-    LagCalculator(
-            FeatureHost host,
-            TopicConfigs topics,
-            GroupConfigs groups,
-            ConsumerGroups consumers,
-            ConsumerOffsets offsets,
-            PopFeature pops,
-            WantedMessages wanted,
-            Optional<WaitingRetries> retries) {
-        this.wanted = wanted;
+    LagCalculator(Core core, PopFeature pops, Optional<WaitingRetries> retries) {
+        this.wanted = new WantedMessages(core);
         this.pops = pops;
-        this.host = host;
+        this.host = core.host();
         this.store = host.store();
-        this.topics = topics;
-        this.groups = groups;
-        this.consumers = consumers;
-        this.offsets = offsets;
+        this.topics = core.topics().configs();
+        this.groups = core.groups().configs();
+        this.consumers = core.groups().consumers();
+        this.offsets = core.offsets().committed();
         this.retries = retries;
     }
 

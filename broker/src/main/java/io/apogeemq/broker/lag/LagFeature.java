@@ -14,7 +14,6 @@ import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.delay.WaitingRetries;
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.common.topic.TopicConfig;
@@ -36,23 +35,13 @@ public final class LagFeature {
 
     public LagFeature(Core core, DelayFeature delays, PopFeature pops) {
         FeatureHost host = core.host();
-        GroupFeature groups = core.groups();
         OffsetFeature offsets = core.offsets();
         Optional<WaitingRetries> retries =
                 host.onMaster(
                         () -> new WaitingRetries(host.store(), delays.deliveries(), host.clock()));
         retries.ifPresent(it -> countWhileWatched(host, it));
 
-        calculator =
-                new LagCalculator(
-                        host,
-                        core.topics().configs(),
-                        groups.configs(),
-                        groups.consumers(),
-                        offsets.committed(),
-                        pops,
-                        new WantedMessages(core),
-                        retries);
+        calculator = new LagCalculator(core, pops, retries);
         host.every(Pace.SAMPLE_INTERVAL, "pace", calculator::samplePaces, host.admin());
 
         var requests = new LagRequests(core, calculator);

@@ -87,14 +87,7 @@ public final class OffsetFeature {
                         () -> isSlave && store.hasUnconfirmedTail());
         var forwarded = new ForwardedCommits(clients, table, groups.configs(), topics.configs());
         var offsets =
-                new OffsetProcessor(
-                        clients,
-                        truncation,
-                        groups.configs(),
-                        topics.configs(),
-                        store,
-                        host.admin(),
-                        host.clock());
+                new OffsetProcessor(host, clients, truncation, groups.configs(), topics.configs());
         host.serve(
                 QUERY_CONSUMER_OFFSET,
                 offsets::query,
@@ -153,14 +146,7 @@ public final class OffsetFeature {
                 ADMIN,
                 ANY_ROLE);
 
-        var queues =
-                new QueueAdmin(
-                        topics.configs(),
-                        consumers,
-                        committed,
-                        host.store(),
-                        host.identity().brokerName(),
-                        host.clock());
+        var queues = new QueueAdmin(host, topics.configs(), consumers, committed);
         host.serve(
                 QUERY_CONSUME_TIME_SPAN, queues::timeSpans, progressOf("group"), ADMIN, ANY_ROLE);
         host.serve(
@@ -170,16 +156,7 @@ public final class OffsetFeature {
     private void serveResets(
             FeatureHost host, StateFeature state, TopicFeature topics, GroupFeature groups) {
         var reset =
-                new OffsetReset(
-                        committed,
-                        state.journal(),
-                        state.confirmations(),
-                        groups.configs(),
-                        topics.configs(),
-                        host.store(),
-                        host.identity().brokerName(),
-                        consumers,
-                        (group, topic) -> afterReset.accept(group, topic));
+                new OffsetReset(host, state, groups, committed, topics.configs(), this::wakePulls);
         host.serve(
                 INVOKE_BROKER_TO_RESET_OFFSET,
                 reset::reset,
@@ -207,6 +184,11 @@ public final class OffsetFeature {
     /** Sets who ends the waiting pulls of a group in a topic, when its offsets there were reset. */
     public void afterReset(BiConsumer<String, String> wakePulls) {
         afterReset = wakePulls;
+    }
+
+    /** Call after a {@link #reset} is applied. */
+    public void wakePulls(String group, String topic) {
+        afterReset.accept(group, topic);
     }
 
     public ConsumerOffsets committed() {

@@ -2,9 +2,9 @@ package io.apogeemq.broker.offset;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.topic.TopicConfigs;
-import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
@@ -45,24 +45,19 @@ public final class OffsetProcessor {
     private final Executor executor;
     private final LogThrottle staleCommits;
 
-    /**
-     * @param executor for the rare queries that read a queue
-     */
     public OffsetProcessor(
+            FeatureHost host,
             ClientOffsets offsets,
             LogTruncation truncation,
             GroupConfigs groups,
-            TopicConfigs topics,
-            MessageReads store,
-            Executor executor,
-            Clock clock) {
+            TopicConfigs topics) {
         this.offsets = requireNonNull(offsets, "offsets");
         this.truncation = requireNonNull(truncation, "truncation");
         this.groups = requireNonNull(groups, "groups");
         this.topics = requireNonNull(topics, "topics");
-        this.store = requireNonNull(store, "store");
-        this.executor = requireNonNull(executor, "executor");
-        this.staleCommits = new LogThrottle(LOG_INTERVAL, clock);
+        this.store = host.store();
+        this.executor = host.admin();
+        this.staleCommits = new LogThrottle(LOG_INTERVAL, host.clock());
     }
 
     /** Handles QUERY_CONSUMER_OFFSET. */
@@ -161,7 +156,7 @@ public final class OffsetProcessor {
     private void answer(
             Reply reply, UpdateConsumerOffsetRequestHeader header, CommitResult result) {
         switch (result) {
-            case STORED -> reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
+            case STORED -> reply.succeed();
             case STALE -> {
                 logStale(header);
                 reply.send(
@@ -243,17 +238,12 @@ public final class OffsetProcessor {
     public void earliest(RemotingCommand request, Reply reply) {
         var header = QueueHeader.read(request.fields());
         long first = store.minOffset(header.topic(), header.queueId());
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS,
-                        null,
-                        new GetEarliestMsgStoretimeResponseHeader(
-                                store.storeTimestamp(header.topic(), header.queueId(), first))));
+        reply.succeed(
+                new GetEarliestMsgStoretimeResponseHeader(
+                        store.storeTimestamp(header.topic(), header.queueId(), first)));
     }
 
     private static void answer(Reply reply, long offset) {
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS, null, new OffsetResponseHeader(offset)));
+        reply.succeed(new OffsetResponseHeader(offset));
     }
 }

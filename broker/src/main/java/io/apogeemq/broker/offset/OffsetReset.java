@@ -2,10 +2,13 @@ package io.apogeemq.broker.offset;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupConfigs;
+import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.state.Confirmations;
+import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.topic.MessageQueue;
@@ -58,23 +61,20 @@ public final class OffsetReset {
 
     /** @param wakePulls ends the waiting pulls of a group in a topic */
     public OffsetReset(
+            FeatureHost host,
+            StateFeature state,
+            GroupFeature groups,
             ConsumerOffsets offsets,
-            StateJournal journal,
-            Confirmations confirmations,
-            GroupConfigs groups,
             TopicConfigs topics,
-            MessageReads store,
-            String brokerName,
-            ConsumerGroups consumers,
             BiConsumer<String, String> wakePulls) {
         this.offsets = requireNonNull(offsets, "offsets");
-        this.journal = requireNonNull(journal, "journal");
-        this.confirmations = requireNonNull(confirmations, "confirmations");
-        this.groups = requireNonNull(groups, "groups");
+        this.journal = state.journal();
+        this.confirmations = state.confirmations();
+        this.groups = groups.configs();
         this.topics = requireNonNull(topics, "topics");
-        this.store = requireNonNull(store, "store");
-        this.brokerName = requireNonNull(brokerName, "brokerName");
-        this.consumers = requireNonNull(consumers, "consumers");
+        this.store = host.store();
+        this.brokerName = host.identity().brokerName();
+        this.consumers = groups.consumers();
         this.wakePulls = requireNonNull(wakePulls, "wakePulls");
     }
 
@@ -122,8 +122,7 @@ public final class OffsetReset {
             return targets;
         }
         if (!OffsetProcessor.hasQueue(topic, header.queueId())) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "queueId '"
                             + header.queueId()
                             + "' is not a queue of topic '"
@@ -191,13 +190,11 @@ public final class OffsetReset {
     private void requireSource(CloneGroupOffsetRequestHeader header) {
         String source = header.srcGroup();
         if (source.equals(header.destGroup())) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "group '" + source + "' is both source and destination; name two groups");
         }
         if (consumers.find(source).isBroadcasting()) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "group '"
                             + source
                             + "' is broadcasting, so its members keep their own offsets; reset '"
@@ -244,7 +241,7 @@ public final class OffsetReset {
     }
 
     private static void show(ResetPlan plan, Reply reply) {
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, answerTo(plan)));
+        reply.succeed(null, answerTo(plan));
     }
 
     private void apply(ResetPlan plan, Reply reply) {

@@ -2,6 +2,7 @@ package io.apogeemq.broker.offset;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
@@ -39,18 +40,16 @@ final class QueueAdmin {
     private final Clock clock;
 
     QueueAdmin(
+            FeatureHost host,
             TopicConfigs topics,
             ConsumerGroups consumers,
-            ConsumerOffsets offsets,
-            MessageReads store,
-            String brokerName,
-            Clock clock) {
+            ConsumerOffsets offsets) {
         this.topics = requireNonNull(topics, "topics");
         this.consumers = requireNonNull(consumers, "consumers");
         this.offsets = requireNonNull(offsets, "offsets");
-        this.store = requireNonNull(store, "store");
-        this.brokerName = requireNonNull(brokerName, "brokerName");
-        this.clock = requireNonNull(clock, "clock");
+        this.store = host.store();
+        this.brokerName = host.identity().brokerName();
+        this.clock = host.clock();
     }
 
     /** Handles QUERY_CONSUME_TIME_SPAN (303). */

@@ -52,4 +52,10 @@ record Ask(
         return (next != PopQueue.BLOCKED && next < store.maxOffset(queue.topic(), queue.queueId()))
                 || queue.hasReturned(isOrderly, attemptId);
     }
+
+    /** For the log, so without what the client has chosen freely. */
+    @Override
+    public String toString() {
+        return topic + '@' + group;
+    }
 }

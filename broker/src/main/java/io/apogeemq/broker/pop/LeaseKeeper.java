@@ -106,16 +106,7 @@ final class LeaseKeeper implements AutoCloseable {
         if (thread == null && isOpen) {
             expiryDueNanos = clock.nanoTime();
             recordDueNanos = expiryDueNanos + RECORD_NANOS;
-            thread =
-                    store.failingTasks()
-                            .watching(host.machine())
-                            .loop(
-                                    TASK,
-                                    this::turn,
-                                    e ->
-                                            log.error(
-                                                    "popped messages no longer come again, restart this broker",
-                                                    e));
+            thread = host.loop(TASK, this::turn, "popped messages no longer come again");
             thread.start();
         }
     }

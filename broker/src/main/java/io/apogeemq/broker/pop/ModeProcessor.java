@@ -1,5 +1,6 @@
 package io.apogeemq.broker.pop;
 
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.group.ConsumeModes;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.state.StateFeature;
@@ -39,15 +40,10 @@ final class ModeProcessor implements RequestProcessor {
     private final PopTopics popped;
     private final LeaseTable leases;
 
-    ModeProcessor(
-            StateFeature state,
-            TopicConfigs topics,
-            GroupFeature groups,
-            PopTopics popped,
-            LeaseTable leases) {
-        this.state = state;
-        this.topics = topics;
-        this.groups = groups;
+    ModeProcessor(Core core, PopTopics popped, LeaseTable leases) {
+        this.state = core.state();
+        this.topics = core.topics().configs();
+        this.groups = core.groups();
         this.popped = popped;
         this.leases = leases;
     }
@@ -72,8 +68,7 @@ final class ModeProcessor implements RequestProcessor {
     void set(Setting setting, Reply reply) {
         Matcher value = VALUE.matcher(setting.value());
         if (!value.matches() || TopicName.problem(setting.topic()).isPresent()) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "the "
                             + setting.name()
                             + " needs a topic, and a value like 'POP 0' or 'PULL 0'");

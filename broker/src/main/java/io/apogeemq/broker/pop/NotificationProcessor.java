@@ -41,9 +41,7 @@ final class NotificationProcessor {
                                                 it.takesMessage()
                                                         && it instanceof Poll pop
                                                         && pop.ask.queueId() == ask.queueId());
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS, null, new PollingInfoResponseHeader(waiting)));
+        reply.succeed(new PollingInfoResponseHeader(waiting));
     }
 
     private static final class Notification extends Poll {

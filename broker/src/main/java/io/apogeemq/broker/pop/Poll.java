@@ -1,19 +1,15 @@
 package io.apogeemq.broker.pop;
 
 import io.apogeemq.broker.pull.LongPollTable;
+import io.apogeemq.broker.pull.Reads;
 import io.apogeemq.broker.pull.Waiter;
 import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.common.error.ErrorCategory;
-import io.apogeemq.common.error.MqException;
-import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.read.EntryFilter;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A pop or a notification from its arrival to its answer. It looks at the queues, waits in the {@link LongPollTable},
@@ -22,7 +18,6 @@ import org.slf4j.LoggerFactory;
  * <p>Threads: one at a time; it waits on the io thread of its connection.
  */
 abstract class Poll implements Waiter {
-    private static final Logger log = LoggerFactory.getLogger(Poll.class);
 
     /** What all polls use. */
     record Parts(MessageReads store, PopTopics popped, PopGate gate, Clock clock) {}
@@ -70,24 +65,7 @@ abstract class Poll implements Waiter {
                 await(hold, false, mayBlock);
             }
         } catch (RuntimeException e) { // otherwise nobody would answer
-            fail(e);
-        }
-    }
-
-    final void fail(RuntimeException cause) {
-        if (cause instanceof RequestRefused refusal) {
-            reply.fail(refusal.responseCode(), refusal.getMessage());
-        } else if (cause instanceof MqException busy && busy.category() == ErrorCategory.BUSY) {
-            reply.fail(ResponseCode.SYSTEM_BUSY, busy.getMessage());
-        } else {
-            log.error(
-                    "pop failed with an internal error group={} topic={}",
-                    ask.group(),
-                    ask.topic(),
-                    cause);
-            reply.fail(
-                    ResponseCode.SYSTEM_ERROR,
-                    "internal error while reading; the broker's log has the cause");
+            Reads.fail(reply, ask, e);
         }
     }
 
@@ -175,7 +153,7 @@ abstract class Poll implements Waiter {
                     .requireConsuming(
                             ask.group(), ask.topic()); // they may have been revoked during the wait
         } catch (RuntimeException e) {
-            fail(e);
+            Reads.fail(reply, ask, e);
             passOn();
             return;
         }

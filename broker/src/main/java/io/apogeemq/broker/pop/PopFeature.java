@@ -28,7 +28,6 @@ import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.pull.PullFeature;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateJournal;
-import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.concurrent.Clock;
@@ -36,7 +35,6 @@ import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.pop.BatchAckBody;
@@ -139,8 +137,8 @@ public final class PopFeature {
         serving = host.onMaster(() -> lead(core, delays, flow, pulls));
         core.stats().addStatusRows(this::statusRows);
 
-        var receipts = new ReceiptProcessor(popped, topics, host.store(), clock);
-        var setMode = new ModeProcessor(core.state(), topics, core.groups(), popped, table);
+        var receipts = new ReceiptProcessor(core, popped);
+        var setMode = new ModeProcessor(core, popped, table);
         // Leases end with their topic or group, and the committed offset stays behind them.
         core.holds(table.name(), modes.name())
                 .settings(ModeProcessor.KIND, setMode::settings, setMode::set)
@@ -183,15 +181,7 @@ public final class PopFeature {
         FeatureHost host = core.host();
         TopicConfigs topics = core.topics().configs();
         GroupConfigs groups = core.groups().configs();
-        BrokerStats stats = core.stats().counters();
-        var redelivery =
-                new Redelivery(
-                        host,
-                        delays.deliveries().copier(),
-                        core.groups().retries(),
-                        topics,
-                        groups,
-                        stats);
+        var redelivery = new Redelivery(core, delays.deliveries().copier());
         var keeper =
                 new LeaseKeeper(
                         host,
@@ -217,7 +207,7 @@ public final class PopFeature {
                             gate.left(group, holder);
                         });
         var parts = new Poll.Parts(host.store(), popped, gate, clock);
-        var pops = new PopProcessor(host, parts, keeper, core.acks().withinClientPatience(), stats);
+        var pops = new PopProcessor(core, parts, keeper);
         return new Serving(gate, redelivery, pops, new NotificationProcessor(parts));
     }
 
@@ -227,9 +217,7 @@ public final class PopFeature {
     }
 
     private void showModes(RemotingCommand request, Reply reply) {
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS, null, CommandHeader.EMPTY, modes.all().toJson()));
+        reply.succeed(CommandHeader.EMPTY, modes.all().toJson());
     }
 
     public Counts counts() {

@@ -1,5 +1,7 @@
 package io.apogeemq.broker.pop;
 
+import static io.apogeemq.remoting.code.RequestRefused.invalid;
+
 import io.apogeemq.broker.config.PopKeys;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.flow.GroupPace;
@@ -232,9 +234,5 @@ final class PopGate {
             throw invalid(
                     "invisibleTime '" + millis + "' is not between " + least + " ms and 7 days");
         }
-    }
-
-    static RequestRefused invalid(String problem) {
-        return new RequestRefused(ResponseCode.INVALID_PARAMETER, problem);
     }
 }

@@ -1,9 +1,11 @@
 package io.apogeemq.broker.pop;
 
 import io.apogeemq.broker.ack.AckPolicy;
-import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.flow.GroupPace;
+import io.apogeemq.broker.pull.Reads;
 import io.apogeemq.broker.stats.BrokerStats;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
@@ -37,26 +39,21 @@ final class PopProcessor implements RequestProcessor {
     private final Executor coldRead;
     private final String brokerName;
 
-    PopProcessor(
-            FeatureHost host,
-            Poll.Parts parts,
-            LeaseKeeper keeper,
-            AckPolicy acks,
-            BrokerStats stats) {
+    PopProcessor(Core core, Poll.Parts parts, LeaseKeeper keeper) {
         this.parts = parts;
         this.keeper = keeper;
-        this.acks = acks;
-        this.stats = stats;
-        this.store = host.store();
-        this.coldRead = host.coldRead();
-        this.brokerName = host.identity().brokerName();
+        this.acks = core.acks().withinClientPatience();
+        this.stats = core.stats().counters();
+        this.store = core.host().store();
+        this.coldRead = core.host().coldRead();
+        this.brokerName = core.host().identity().brokerName();
     }
 
     @Override
     public void process(RemotingCommand request, Reply reply) {
         var header = PopMessageRequestHeader.read(request.fields());
         if (header.maxMsgNums() < 1 || header.maxMsgNums() > PopMessageRequestHeader.MAX_MESSAGES) {
-            throw PopGate.invalid(
+            throw RequestRefused.invalid(
                     "maxMsgNums '"
                             + header.maxMsgNums()
                             + "' is not between 1 and "
@@ -64,7 +61,7 @@ final class PopProcessor implements RequestProcessor {
         }
         PopGate.requireInvisibleTime(header.invisibleTime(), 1);
         if (!reply.isWanted()) {
-            throw PopGate.invalid("a one-way pop would lease messages to nobody");
+            throw RequestRefused.invalid("a one-way pop would lease messages to nobody");
         }
         Ask ask = parts.gate().ask(header);
         new Pop(header, ask, reply).run(false);
@@ -205,25 +202,7 @@ final class PopProcessor implements RequestProcessor {
         }
 
         private void onColdReadThread(Runnable work, PoppedRecords records) {
-            boolean isQueued =
-                    reply().continueOn(
-                                    coldRead,
-                                    () -> {
-                                        try {
-                                            work.run();
-                                        } catch (
-                                                RuntimeException
-                                                        e) { // the boundary of the handed-over pop
-                                            records.takeBack();
-                                            fail(e);
-                                        }
-                                    });
-            if (!isQueued) {
-                records.takeBack();
-                reply().fail(
-                                ResponseCode.SYSTEM_BUSY,
-                                "[OVERLOAD]system busy: too many reads wait for the disk, try again later");
-            }
+            Reads.continueOn(coldRead, reply(), ask, work, records::takeBack);
         }
 
         @Override

@@ -5,11 +5,13 @@ import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.OffsetRow;
 import io.apogeemq.broker.pop.Leases.Grant;
 import io.apogeemq.broker.pop.Leases.State;
+import io.apogeemq.broker.redelivery.PopRetries;
 import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.budget.Charge;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.transport.Connection;
+import io.apogeemq.store.read.EntryFilter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -611,5 +613,17 @@ final class PopQueue {
                         waiting,
                         returned,
                         leases.offset(leases.first())));
+    }
+
+    /** Under the older name, a retry topic may also hold the retries of another group: see {@link PopRetryTopics}. */
+    EntryFilter ownOf(EntryFilter wanted) {
+        return mark() == TopicMark.RETRY_V1
+                ? wanted.and((properties, length) -> !isForeign(properties, length))
+                : wanted;
+    }
+
+    boolean isForeign(byte[] properties, int length) {
+        return mark() == TopicMark.RETRY_V1
+                && PopRetries.isForeign(topic(), owner().topic(), properties, length);
     }
 }

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.pop;
 
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.pop.PopQueue.Validity;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
@@ -35,11 +36,11 @@ final class ReceiptProcessor {
     private final MessageReads store;
     private final Clock clock;
 
-    ReceiptProcessor(PopTopics popped, TopicConfigs topics, MessageReads store, Clock clock) {
+    ReceiptProcessor(Core core, PopTopics popped) {
         this.popped = popped;
-        this.topics = topics;
-        this.store = store;
-        this.clock = clock;
+        this.topics = core.topics().configs();
+        this.store = core.host().store();
+        this.clock = core.host().clock();
     }
 
     void acknowledge(RemotingCommand request, Reply reply) {
@@ -86,7 +87,7 @@ final class ReceiptProcessor {
             throw new RequestRefused(ResponseCode.NO_MESSAGE, "the batch acknowledges no message");
         }
         if (count > MAX_BATCH) {
-            throw PopGate.invalid(
+            throw RequestRefused.invalid(
                     "the batch acknowledges " + count + " messages; the limit is " + MAX_BATCH);
         }
         for (int i = 0; i < batch.size(); i++) {
@@ -137,7 +138,7 @@ final class ReceiptProcessor {
         try {
             return Receipt.parse(text);
         } catch (MqException e) {
-            throw PopGate.invalid(e.getMessage());
+            throw RequestRefused.invalid(e.getMessage());
         }
     }
 

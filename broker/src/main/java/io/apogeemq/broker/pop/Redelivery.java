@@ -2,7 +2,7 @@ package io.apogeemq.broker.pop;
 
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.config.PopKeys;
-import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.group.RetryRules;
 import io.apogeemq.broker.redelivery.Copy;
@@ -55,22 +55,16 @@ final class Redelivery {
     private final LogThrottle failures;
     private final LongAdder expired = new LongAdder();
 
-    Redelivery(
-            FeatureHost host,
-            MessageCopier copier,
-            RetryRules rules,
-            TopicConfigs topics,
-            GroupConfigs groups,
-            BrokerStats stats) {
-        this.store = host.store();
-        this.clock = host.clock();
-        this.live = host.live();
+    Redelivery(Core core, MessageCopier copier) {
+        this.store = core.host().store();
+        this.clock = core.host().clock();
+        this.live = core.host().live();
         this.copier = copier;
-        this.rules = rules;
-        this.topics = topics;
-        this.groups = groups;
-        this.stats = stats;
-        this.failures = new LogThrottle(Duration.ofMinutes(1), host.clock());
+        this.rules = core.groups().retries();
+        this.topics = core.topics().configs();
+        this.groups = core.groups().configs();
+        this.stats = core.stats().counters();
+        this.failures = new LogThrottle(Duration.ofMinutes(1), core.host().clock());
     }
 
     /** Leases that have ended without an acknowledgement. */
@@ -96,7 +90,7 @@ final class Redelivery {
                 }
                 SourceRecord message = SourceRecord.of(found.slices().get(0));
                 byte[] properties = message.encodedProperties();
-                return OwnRetries.isForeign(queue, properties, properties.length)
+                return queue.isForeign(properties, properties.length)
                         || sendOn(queue.owner(), message, lease, isPulled);
             }
         } catch (RuntimeException e) { // the boundary of one message

@@ -168,7 +168,7 @@ final class Round {
                             from,
                             wanted,
                             maxBytes - records.bytes(),
-                            OwnRetries.narrow(queue, ask.filter()));
+                            queue.ownOf(ask.filter()));
             if (isLeftOut(read)) {
                 return;
             }

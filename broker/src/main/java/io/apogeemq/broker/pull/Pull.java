@@ -1,8 +1,11 @@
 package io.apogeemq.broker.pull;
 
+import io.apogeemq.broker.redelivery.PopRetries;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.protocol.pull.PullMessageRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.read.EntryFilter;
+import io.apogeemq.store.read.PropertyFilter;
 import io.apogeemq.store.read.ReadRequest;
 
 /**
@@ -29,6 +32,20 @@ record Pull(
                         read.maxBytes(),
                         filter);
         return new Pull(header, changed, topicSysFlag, groupSysFlag, reply, hasWaited);
+    }
+
+    /** The read, narrowed to the retries that its user may see now: see {@link PopRetries}. Hot. */
+    ReadRequest visible() {
+        Rights rights = reply.rights();
+        if (!PopRetries.mayBeShared(read.topic(), rights)) {
+            return read;
+        }
+        PropertyFilter isAllowed =
+                (properties, length) ->
+                        PopRetries.poppedTopic(read.topic(), properties, length)
+                                .map(popped -> rights.mayUse(popped, Rights.SUB))
+                                .orElse(true);
+        return with(read.queueOffset(), read.filter().and(isAllowed)).read();
     }
 
     Pull afterWait() {

@@ -2,6 +2,7 @@ package io.apogeemq.broker.pull;
 
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.filter.FilterTable;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.ConsumerGroups;
@@ -19,6 +20,7 @@ import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.read.EntryFilter;
+import java.util.function.Supplier;
 
 /**
  * Validates pulls. The order of the checks determines the error that a consumer sees: broker spec,
@@ -32,28 +34,21 @@ public final class PullChecks {
     record Admitted(EntryFilter filter, int topicSysFlag, int groupSysFlag) {}
 
     private final BrokerIdentity identity;
-    private volatile PullConfig config; // written by: admin
+    private final Supplier<PullConfig> config;
     private final LiveConfig live;
     private final TopicConfigs topics;
     private final GroupConfigs groups;
     private final ConsumerGroups consumers;
     private final FilterTable filters;
 
-    PullChecks(
-            BrokerIdentity identity,
-            PullConfig config,
-            LiveConfig live,
-            TopicConfigs topics,
-            GroupConfigs groups,
-            ConsumerGroups consumers,
-            FilterTable filters) {
-        this.identity = identity;
+    PullChecks(Core core, Supplier<PullConfig> config) {
+        this.identity = core.host().identity();
         this.config = config;
-        this.live = live;
-        this.topics = topics;
-        this.groups = groups;
-        this.consumers = consumers;
-        this.filters = filters;
+        this.live = core.host().live();
+        this.topics = core.topics().configs();
+        this.groups = core.groups().configs();
+        this.consumers = core.groups().consumers();
+        this.filters = core.groups().filters();
     }
 
     Admitted admit(PullMessageRequestHeader pull, boolean isLite, Reply reply) {
@@ -90,7 +85,7 @@ public final class PullChecks {
 
     /** The settings of now. */
     public PullConfig config() {
-        return config;
+        return config.get();
     }
 
     /**
@@ -139,7 +134,7 @@ public final class PullChecks {
                             + identity.address()
                             + "] pulling message is forbidden: brokerPermission has no read bit");
         }
-        if (isLite && !config.litePull()) {
+        if (isLite && !config().litePull()) {
             throw new PullRefused(
                     ResponseCode.NO_PERMISSION,
                     Forbidder.BROKER,
@@ -245,10 +240,5 @@ public final class PullChecks {
         return subscription.classFilterMode()
                 ? EntryFilter.ALL
                 : filters.filter(subscription.expressionType(), subscription.subString());
-    }
-
-    /** Takes settings that have changed at run time. */
-    void change(PullConfig changed) {
-        config = changed;
     }
 }

@@ -8,7 +8,6 @@ import static io.apogeemq.remoting.code.RequestCode.PULL_MESSAGE;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.flow.FlowFeature;
-import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.remoting.access.Permission;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -23,37 +22,14 @@ public final class PullFeature {
     public PullFeature(
             Core core, Supplier<PullConfig> config, FlowFeature flow, BooleanSupplier slavesRead) {
         FeatureHost host = core.host();
-        OffsetFeature offsets = core.offsets();
         longPolls = new LongPollTable(config.get());
         core.holds().forgetsTopic(longPolls::onDeleted);
         host.onDisconnect(longPolls::connectionClosed);
         flow.reads().onChange(longPolls::release);
-        offsets.afterReset(longPolls::wakeGroup);
+        core.offsets().afterReset(longPolls::wakeGroup);
 
-        var tables =
-                new PullProcessor.Tables(
-                        core.topics().configs(),
-                        core.groups().configs(),
-                        core.groups().consumers(),
-                        offsets.committed(),
-                        offsets.clients(),
-                        offsets.truncation(),
-                        core.groups().filters(),
-                        flow.reads(),
-                        core.stats().counters(),
-                        core.state().journal());
-        var pulls =
-                new PullProcessor(
-                        config.get(),
-                        host.identity(),
-                        host.store(),
-                        host.live(),
-                        tables,
-                        longPolls,
-                        host.coldRead(),
-                        slavesRead);
-        checks = pulls.checks();
-        host.live().onChange(() -> pulls.change(config.get()));
+        checks = new PullChecks(core, config);
+        var pulls = new PullProcessor(core, checks, longPolls, flow.reads(), slavesRead);
         core.stats()
                 .addStatusRows(
                         () -> Map.of("apogee.pullsThrottled", String.valueOf(pulls.throttled())));

@@ -1,18 +1,14 @@
 package io.apogeemq.broker.pull;
 
-import io.apogeemq.broker.config.BrokerIdentity;
-import io.apogeemq.broker.config.LiveConfig;
-import io.apogeemq.broker.filter.FilterTable;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.flow.GroupPace;
 import io.apogeemq.broker.flow.ReadQuotas;
-import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.offset.ClientOffsets;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.LogTruncation;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.stats.BrokerStats;
-import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
@@ -32,8 +28,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Delivers messages to consumers: PULL_MESSAGE (11) and LITE_PULL_MESSAGE (361).
@@ -48,14 +42,12 @@ import org.slf4j.LoggerFactory;
  * the request.
  */
 public final class PullProcessor implements RequestProcessor, LongPollTable.Continuation {
-    private static final Logger log = LoggerFactory.getLogger(PullProcessor.class);
 
     private static final long PUT_OFF_MILLIS = 100;
 
     /** For a pull that did not ask to wait. Tools give up after three seconds. */
     private static final Duration SHORT_HOLD = Duration.ofSeconds(2);
 
-    private volatile PullConfig config; // written by: admin
     private final MessageReads store;
     private final ConsumerOffsets offsets;
     private final ClientOffsets clients;
@@ -71,53 +63,26 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     private final StateJournal journal;
     private final boolean isSlave;
 
-    public record Tables(
-            TopicConfigs topics,
-            GroupConfigs groups,
-            ConsumerGroups consumers,
-            ConsumerOffsets offsets,
-            ClientOffsets clients,
-            LogTruncation truncation,
-            FilterTable filters,
-            ReadQuotas quotas,
-            BrokerStats stats,
-            StateJournal journal) {}
-
-    /**
-     * @param coldRead a few threads that may block on the disk
-     * @param slavesRead whether slaves should serve consumers of old messages
-     */
-    public PullProcessor(
-            PullConfig config,
-            BrokerIdentity identity,
-            MessageReads store,
-            LiveConfig live,
-            Tables tables,
+    /** @param slavesRead whether slaves should serve consumers of old messages */
+    PullProcessor(
+            Core core,
+            PullChecks checks,
             LongPollTable longPolls,
-            Executor coldRead,
+            ReadQuotas quotas,
             BooleanSupplier slavesRead) {
-        this.config = config;
-        this.store = store;
-        this.offsets = tables.offsets();
-        this.truncation = tables.truncation();
-        this.clients = tables.clients();
-        this.stats = tables.stats();
+        this.store = core.host().store();
+        this.offsets = core.offsets().committed();
+        this.truncation = core.offsets().truncation();
+        this.clients = core.offsets().clients();
+        this.stats = core.stats().counters();
+        this.checks = checks;
         this.longPolls = longPolls;
-        this.coldRead = coldRead;
-        this.groups = tables.groups();
-        this.quotas = tables.quotas();
+        this.coldRead = core.host().coldRead();
+        this.groups = core.groups().configs();
+        this.quotas = quotas;
         this.slavesRead = slavesRead;
-        this.journal = tables.journal();
-        this.isSlave = identity.brokerId() != PullReply.MASTER;
-        this.checks =
-                new PullChecks(
-                        identity,
-                        config,
-                        live,
-                        tables.topics(),
-                        tables.groups(),
-                        tables.consumers(),
-                        tables.filters());
+        this.journal = core.state().journal();
+        this.isSlave = core.host().identity().brokerId() != PullReply.MASTER;
     }
 
     @Override
@@ -174,6 +139,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
 
     private Pull admitted(
             PullMessageRequestHeader header, PullChecks.Admitted admitted, Reply reply) {
+        PullConfig config = checks.config();
         ReadRequest read =
                 new ReadRequest(
                         header.topic(),
@@ -216,59 +182,25 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     }
 
     private void read(Pull pull, boolean mayWait) {
-        if (store.mayBeCold(VisibleRetries.narrow(pull))) {
-            // Cold reads are not at the end of the queue, so there is nothing to wait for.
-            onColdReadThread(pull, () -> readAndAnswer(pull, false, true), () -> {});
+        ReadRequest read = pull.visible();
+        if (store.mayBeCold(read)) {
+            readCold(pull, read);
         } else {
-            readAndAnswer(pull, mayWait, false);
+            answer(pull, readStore(pull, read), mayWait, false);
         }
+    }
+
+    /** Cold reads are not at the end of the queue, so there is nothing to wait for. */
+    private void readCold(Pull pull, ReadRequest read) {
+        onColdReadThread(pull, () -> answer(pull, readStore(pull, read), false, true), () -> {});
     }
 
     private void onColdReadThread(Pull pull, Runnable work, Runnable ifNotDone) {
-        boolean isQueued =
-                pull.reply()
-                        .continueOn(
-                                coldRead,
-                                () -> {
-                                    try {
-                                        work.run();
-                                    } catch (
-                                            RuntimeException
-                                                    e) { // the boundary of the handed-over pull
-                                        ifNotDone.run();
-                                        answerFault(pull, e);
-                                    }
-                                });
-        if (!isQueued) {
-            ifNotDone.run();
-            pull.reply()
-                    .fail(
-                            ResponseCode.SYSTEM_BUSY,
-                            "[OVERLOAD]system busy: too many pulls wait for the disk, try again"
-                                    + " later");
-        }
+        Reads.continueOn(coldRead, pull.reply(), pull.read(), work, ifNotDone);
     }
 
-    private static void answerFault(Pull pull, RuntimeException fault) {
-        log.error(
-                "pull failed with an internal error topic={} queueId={} queueOffset={}",
-                pull.read().topic(),
-                pull.read().queueId(),
-                pull.read().queueOffset(),
-                fault);
-        pull.reply()
-                .fail(
-                        ResponseCode.SYSTEM_ERROR,
-                        "internal error while reading; the broker's log has the cause");
-    }
-
-    private void readAndAnswer(Pull pull, boolean mayWait, boolean mayBlock) {
-        answer(pull, readStore(pull), mayWait, mayBlock);
-    }
-
-    private ReadResult readStore(Pull pull) {
-        ReadRequest read = pull.read();
-        ReadResult result = store.read(VisibleRetries.narrow(pull));
+    private ReadResult readStore(Pull pull, ReadRequest read) {
+        ReadResult result = store.read(read);
         if (result instanceof ReadResult.NoMatchUntil none) {
             offsets.recordPassed(
                     pull.header().consumerGroup(),
@@ -306,7 +238,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     private void deliverIfStillAllowed(Pull pull, ReadResult.Found found, boolean mayBlock) {
         if (!mayBlock && journal.isBehind()) {
             found.close();
-            onColdReadThread(pull, () -> readAndAnswer(pull, false, true), () -> {});
+            readCold(pull, pull.visible());
             return;
         }
         try {
@@ -417,6 +349,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     }
 
     private Duration wait(Pull pull) {
+        PullConfig config = checks.config();
         if (!config.longPolling()) {
             return config.shortPollTime();
         }
@@ -456,16 +389,14 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
             }
         } catch (PullRefused e) {
             pull.reply().send(PullReply.refused(e));
-        } catch (RequestRefused e) {
-            pull.reply().fail(e.responseCode(), e.getMessage());
         } catch (RuntimeException e) { // otherwise nobody would answer
-            answerFault(pull, e);
+            Reads.fail(pull.reply(), pull.read(), e);
         }
     }
 
     /** Only the properties tell whether the pull wants what woke it; if not, it waits on behind it. */
     private void readArrived(Pull pull, Duration left) {
-        ReadResult result = readStore(pull);
+        ReadResult result = readStore(pull, pull.visible());
         if (result instanceof ReadResult.NoMatchUntil none
                 && none.nextOffset() == none.maxOffset()) {
             park(pull.with(none.nextOffset(), pull.read().filter()), result, left);
@@ -480,18 +411,8 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         pull.reply().fail(ResponseCode.PULL_NOT_FOUND, "the connection is closed");
     }
 
-    PullChecks checks() {
-        return checks;
-    }
-
     /** How often a quota has kept messages back. */
     long throttled() {
         return throttled.sum();
-    }
-
-    /** Takes settings that have changed at run time. */
-    public void change(PullConfig changed) {
-        config = changed;
-        checks.change(changed);
     }
 }

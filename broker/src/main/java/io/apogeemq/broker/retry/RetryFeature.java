@@ -15,20 +15,7 @@ public final class RetryFeature {
         FeatureHost host = core.host();
         core.holds(TopicName.RETRY_PREFIX); // consumed where they are, like any other topic
         var sendBack =
-                host.onMaster(
-                        () ->
-                                new SendBackProcessor(
-                                        host.store(),
-                                        delays.deliveries().copier(),
-                                        core.groups().retries(),
-                                        core.topics().configs(),
-                                        core.groups().consumers(),
-                                        core.offsets().committed(),
-                                        host.live(),
-                                        core.acks().withinClientPatience(),
-                                        core.stats().counters(),
-                                        host.coldRead(),
-                                        host.clock()));
+                host.onMaster(() -> new SendBackProcessor(core, delays.deliveries().copier()));
         host.serve(CONSUMER_SEND_MSG_BACK, sendBack, SendBackProcessor.PERMISSION, IO, MASTER);
     }
 }

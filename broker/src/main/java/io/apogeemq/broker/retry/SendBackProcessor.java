@@ -4,6 +4,7 @@ import static io.apogeemq.common.access.Action.SUB;
 
 import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.RetryRules;
@@ -65,32 +66,18 @@ public final class SendBackProcessor implements RequestProcessor {
     private final Executor slow;
     private final Clock clock;
 
-    /**
-     * @param slow for what waits for the disk
-     */
-    public SendBackProcessor(
-            MessageReads store,
-            MessageCopier copier,
-            RetryRules rules,
-            TopicConfigs topics,
-            ConsumerGroups consumers,
-            ConsumerOffsets offsets,
-            LiveConfig live,
-            AckPolicy ackPolicy,
-            BrokerStats stats,
-            Executor slow,
-            Clock clock) {
-        this.store = store;
+    public SendBackProcessor(Core core, MessageCopier copier) {
+        this.store = core.host().store();
         this.copier = copier;
-        this.rules = rules;
-        this.topics = topics;
-        this.consumers = consumers;
-        this.offsets = offsets;
-        this.live = live;
-        this.ackPolicy = ackPolicy;
-        this.stats = stats;
-        this.slow = slow;
-        this.clock = clock;
+        this.rules = core.groups().retries();
+        this.topics = core.topics().configs();
+        this.consumers = core.groups().consumers();
+        this.offsets = core.offsets().committed();
+        this.live = core.host().live();
+        this.ackPolicy = core.acks().withinClientPatience();
+        this.stats = core.stats().counters();
+        this.slow = core.host().coldRead();
+        this.clock = core.host().clock();
     }
 
     @Override

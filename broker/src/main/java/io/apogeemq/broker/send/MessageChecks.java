@@ -223,7 +223,7 @@ final class MessageChecks {
         TopicName.problem(topic)
                 .ifPresent(
                         problem -> {
-                            throw new RequestRefused(ResponseCode.INVALID_PARAMETER, problem);
+                            throw RequestRefused.invalid(problem);
                         });
     }
 
@@ -287,8 +287,7 @@ final class MessageChecks {
         }
         int queues = Math.max(topic.writeQueueNums(), topic.readQueueNums());
         if (queueId >= queues || topic.writeQueueNums() <= 0) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "request queueId["
                             + queueId
                             + "] is illegal, "

@@ -37,8 +37,7 @@ public final class StateFeature {
         }
         Duration saveInterval =
                 live.values().duration(BrokerConfigKeys.FLUSH_CONSUMER_OFFSET_INTERVAL);
-        var thread =
-                new StateThread(journal, host.store(), saveInterval, host.clock(), host.machine());
+        var thread = new StateThread(host, journal, saveInterval);
         host.onStart(thread::start);
         host.onStop("tables", thread);
     }

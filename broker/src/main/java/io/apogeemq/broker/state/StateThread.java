@@ -1,9 +1,9 @@
 package io.apogeemq.broker.state;
 
+import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.concurrent.Loop;
-import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.store.MessageStore;
 import java.time.Duration;
@@ -34,29 +34,15 @@ final class StateThread implements AutoCloseable {
     private long savedNanos; // confined to state
     private long stampedNanos; // the same
 
-    StateThread(
-            StateJournal journal,
-            MessageStore store,
-            Duration saveInterval,
-            Clock clock,
-            Loops loops) {
+    StateThread(FeatureHost host, StateJournal journal, Duration saveInterval) {
         this.journal = journal;
-        this.store = store;
+        this.store = host.store();
         this.saveInterval = saveInterval;
-        this.clock = clock;
+        this.clock = host.clock();
         this.failures = new LogThrottle(Duration.ofMinutes(1), clock);
         this.savedNanos = clock.nanoTime();
         this.stampedNanos = savedNanos;
-        this.thread =
-                store.failingTasks()
-                        .watching(loops)
-                        .loop(
-                                TASK,
-                                this::turn,
-                                e ->
-                                        log.error(
-                                                "offsets are no longer saved, restart this broker",
-                                                e));
+        this.thread = host.loop(TASK, this::turn, "offsets are no longer saved");
     }
 
     /** Call when all tables are open, before the log grows. */

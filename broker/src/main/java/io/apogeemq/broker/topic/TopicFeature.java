@@ -87,14 +87,12 @@ public final class TopicFeature {
 
         topics =
                 new TopicProcessor(
+                        host,
                         configs,
                         deletions,
                         state.confirmations(),
-                        host.admin(),
                         system,
-                        store,
                         stats.counters(),
-                        host.identity().brokerName(),
                         registered);
         state.holdings()
                 .in(configs.name(), deletions.name())

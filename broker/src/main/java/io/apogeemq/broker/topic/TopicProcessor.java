@@ -1,5 +1,6 @@
 package io.apogeemq.broker.topic;
 
+import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.stats.BrokerStats;
@@ -66,23 +67,21 @@ public final class TopicProcessor {
      *     the caller finds the topic's route after the answer
      */
     public TopicProcessor(
+            FeatureHost host,
             TopicConfigs topics,
             TopicDeletions deletions,
             Confirmations confirmations,
-            Executor admin,
             SystemTopics systemTopics,
-            MessageReads store,
             BrokerStats stats,
-            String brokerName,
             Supplier<CompletableFuture<Void>> routesUpdated) {
         this.topics = topics;
         this.deletions = deletions;
         this.confirmations = confirmations;
-        this.admin = admin;
+        this.admin = host.admin();
         this.systemTopics = systemTopics;
-        this.store = store;
+        this.store = host.store();
         this.stats = stats;
-        this.brokerName = brokerName;
+        this.brokerName = host.identity().brokerName();
         this.routesUpdated = routesUpdated;
     }
 
@@ -172,8 +171,7 @@ public final class TopicProcessor {
         requireQueues("readQueueNums", wanted.readQueueNums());
         requireQueues("writeQueueNums", wanted.writeQueueNums());
         if (!QueuePermission.isSettable(wanted.perm())) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
+            throw RequestRefused.invalid(
                     "perm '"
                             + wanted.perm()
                             + "' of topic '"
@@ -192,20 +190,16 @@ public final class TopicProcessor {
         TopicName.problem(topic)
                 .ifPresent(
                         problem -> {
-                            throw new RequestRefused(ResponseCode.INVALID_PARAMETER, problem);
+                            throw RequestRefused.invalid(problem);
                         });
         if (systemTopics.contains(topic)) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
-                    "The topic[" + topic + "] is conflict with system topic.");
+            throw RequestRefused.invalid("The topic[" + topic + "] is conflict with system topic.");
         }
     }
 
     private static void requireQueues(String name, int number) {
         if (number < 1 || number > MAX_QUEUES) {
-            throw new RequestRefused(
-                    ResponseCode.INVALID_PARAMETER,
-                    name + " '" + number + "' is illegal: 1 to " + MAX_QUEUES);
+            throw RequestRefused.invalid(name + " '" + number + "' is illegal: 1 to " + MAX_QUEUES);
         }
     }
 
@@ -215,8 +209,7 @@ public final class TopicProcessor {
                 return type;
             }
         }
-        throw new RequestRefused(
-                ResponseCode.INVALID_PARAMETER,
+        throw RequestRefused.invalid(
                 "topicFilterType '" + name + "' is not known: SINGLE_TAG or MULTI_TAG");
     }
 
@@ -240,12 +233,7 @@ public final class TopicProcessor {
     /** Handles GET_ALL_TOPIC_CONFIG; always returns all topics, ignoring paging. */
     public void all(RemotingCommand request, Reply reply) {
         TopicConfigTable table = topics.table();
-        reply.send(
-                RemotingCommand.response(
-                        ResponseCode.SUCCESS,
-                        null,
-                        new GetAllTopicConfigResponseHeader(table.topics().size()),
-                        table.toJson()));
+        reply.succeed(new GetAllTopicConfigResponseHeader(table.topics().size()), table.toJson());
     }
 
     /** Handles GET_SYSTEM_TOPIC_LIST_FROM_BROKER. */

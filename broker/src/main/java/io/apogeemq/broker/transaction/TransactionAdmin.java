@@ -78,7 +78,7 @@ public final class TransactionAdmin {
             next = halves.nextOpen(next + 1);
         }
         OpenTransactionList list = new OpenTransactionList(halves.openCount(), found, next);
-        reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, list.toJson()));
+        reply.succeedWith(list);
     }
 
     /** One that can't be read in time counts. */

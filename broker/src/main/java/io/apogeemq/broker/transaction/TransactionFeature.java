@@ -9,15 +9,11 @@ import static io.apogeemq.remoting.code.RequestCode.END_TRANSACTION;
 import static io.apogeemq.remoting.code.RequestCode.LIST_TRANSACTIONS;
 import static io.apogeemq.remoting.code.RequestCode.RESUME_CHECK_HALF_MESSAGE;
 
-import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.delay.Deliveries;
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.group.GroupFeature;
-import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.send.OpenTransactions;
-import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Permission;
 import java.util.Optional;
@@ -28,16 +24,7 @@ public final class TransactionFeature {
 
     public TransactionFeature(Core core, DelayFeature delays) {
         FeatureHost host = core.host();
-        transactions =
-                host.onMaster(
-                        () ->
-                                build(
-                                        host,
-                                        core.groups(),
-                                        core.offsets(),
-                                        delays.deliveries(),
-                                        core.stats(),
-                                        core.acks()));
+        transactions = host.onMaster(() -> build(core, delays.deliveries()));
         var admin = transactions.map(Transactions::admin);
         admin.ifPresent(
                 it ->
@@ -76,23 +63,18 @@ public final class TransactionFeature {
         return transactions.map(Transactions::count);
     }
 
-    private static Transactions build(
-            FeatureHost host,
-            GroupFeature groups,
-            OffsetFeature offsets,
-            Deliveries deliveries,
-            StatsFeature stats,
-            AckPolicy acks) {
+    private static Transactions build(Core core, Deliveries deliveries) {
+        FeatureHost host = core.host();
         var broker =
                 new Transactions.Environment(
                         host.identity(),
                         host.live(),
                         host.store(),
                         deliveries.copier(),
-                        offsets.committed(),
-                        groups.producers(),
-                        acks,
-                        stats.counters(),
+                        core.offsets().committed(),
+                        core.groups().producers(),
+                        core.acks(),
+                        core.stats().counters(),
                         host.coldRead(),
                         host.clock());
         var built = new Transactions(broker, deliveries.thread(), deliveries.guestsCopiedBelow());

@@ -86,6 +86,18 @@ class AckPolicyTest {
     }
 
     @Test
+    void anImpatientProducerIsAnsweredBeforeThoseAheadOfIt() {
+        AckPolicy policy = policy(true, Duration.ofHours(1));
+        policy.acknowledge(100, true, reply(), STORED);
+        policy.acknowledge(200, true, 50, reply(), STORED);
+
+        await().until(() -> !answers.isEmpty());
+        flushed.advance(200);
+
+        assertEquals(List.of(ResponseCode.FLUSH_DISK_TIMEOUT, ResponseCode.SUCCESS), answers);
+    }
+
+    @Test
     void reportsAPermanentFlushFailure() {
         AckPolicy policy = policy(true, Duration.ofSeconds(60));
         policy.acknowledge(100, true, reply(), STORED);

@@ -25,4 +25,27 @@ public interface EntryFilter {
     default PropertyFilter propertyFilter() {
         return PropertyFilter.ALL;
     }
+
+    /** This filter, with one more condition for the properties. */
+    default EntryFilter and(PropertyFilter condition) {
+        EntryFilter first = this;
+        return new EntryFilter() {
+            @Override
+            public boolean accepts(long tagsCode) {
+                return first.accepts(tagsCode);
+            }
+
+            @Override
+            public boolean readsProperties() {
+                return true;
+            }
+
+            @Override
+            public PropertyFilter propertyFilter() {
+                PropertyFilter others = first.propertyFilter();
+                return (properties, length) ->
+                        condition.accepts(properties, length) && others.accepts(properties, length);
+            }
+        };
+    }
 }
