@@ -1,5 +1,6 @@
 package io.apogeemq.broker.group;
 
+import java.util.Objects;
 import static io.apogeemq.common.access.Action.CREATE;
 
 import io.apogeemq.broker.state.Confirmations;
@@ -74,7 +75,22 @@ final class GroupAdmin {
                 .map(it -> new Setting(Setting.GROUP, "", it.groupName(), text(it)));
     }
 
-    private static String text(SubscriptionGroupConfig group) {
+    Stream<Setting> attributes() {
+        return groups.table().groups().values().stream()
+                .filter(it -> !it.attributes().isEmpty())
+                .map(it -> new Setting(Setting.GROUP_ATTRIBUTES, "", it.groupName(),
+                        WireJson.text(out -> out.beginObject().texts("attributes", it.attributes()).endObject())));
+    }
+
+    void setAttributes(Setting setting, Reply reply) {
+        var group = Objects.requireNonNullElse(groups.findOrNull(setting.group()), SubscriptionGroupConfig.named(setting.group()));
+        Map<String, String> added = WireJson.object(setting.value()).requireObject("attributes").toTexts();
+        save(List.of(group.toBuilder().attributes(added).build()), reply);
+    }
+
+    /** Without the attributes: a quota is set by itself, often on all brokers. */
+    private static String text(SubscriptionGroupConfig whole) {
+        SubscriptionGroupConfig group = whole.toBuilder().attributes(Map.of()).build();
         boolean isDefault = group.equals(SubscriptionGroupConfig.named(group.groupName()));
         return isDefault ? "" : WireJson.text(SubscriptionGroupConfigJson.body(group));
     }
