@@ -1,6 +1,5 @@
 package io.apogeemq.broker.group;
 
-import java.util.Objects;
 import static io.apogeemq.common.access.Action.CREATE;
 
 import io.apogeemq.broker.state.Confirmations;
@@ -26,6 +25,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -78,13 +78,28 @@ final class GroupAdmin {
     Stream<Setting> attributes() {
         return groups.table().groups().values().stream()
                 .filter(it -> !it.attributes().isEmpty())
-                .map(it -> new Setting(Setting.GROUP_ATTRIBUTES, "", it.groupName(),
-                        WireJson.text(out -> out.beginObject().texts("attributes", it.attributes()).endObject())));
+                .map(
+                        it ->
+                                new Setting(
+                                        Setting.GROUP_ATTRIBUTES,
+                                        "",
+                                        it.groupName(),
+                                        WireJson.text(
+                                                out ->
+                                                        out.beginObject()
+                                                                .texts(
+                                                                        "attributes",
+                                                                        it.attributes())
+                                                                .endObject())));
     }
 
     void setAttributes(Setting setting, Reply reply) {
-        var group = Objects.requireNonNullElse(groups.findOrNull(setting.group()), SubscriptionGroupConfig.named(setting.group()));
-        Map<String, String> added = WireJson.object(setting.value()).requireObject("attributes").toTexts();
+        var group =
+                Objects.requireNonNullElse(
+                        groups.findOrNull(setting.group()),
+                        SubscriptionGroupConfig.named(setting.group()));
+        Map<String, String> added =
+                WireJson.object(setting.value()).requireObject("attributes").toTexts();
         save(List.of(group.toBuilder().attributes(added).build()), reply);
     }
 

@@ -125,7 +125,10 @@ public final class GroupFeature {
         host.onDisconnect(consumers()::connectionClosed);
         host.onDisconnect(producers()::connectionClosed);
         var admin = new GroupAdmin(configs(), state.confirmations(), state.holdings());
-        state.holdings().in(configs().name()).settings(Setting.GROUP, admin::settings, admin::set).settings(Setting.GROUP_ATTRIBUTES, admin::attributes, admin::setAttributes);
+        state.holdings()
+                .in(configs().name())
+                .settings(Setting.GROUP, admin::settings, admin::set)
+                .settings(Setting.GROUP_ATTRIBUTES, admin::attributes, admin::setAttributes);
         serveSettings(host, admin);
         serveMembers(host, topics);
     }

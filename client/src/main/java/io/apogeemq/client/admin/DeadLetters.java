@@ -179,9 +179,8 @@ public final class DeadLetters {
 
     /** Makes a broker send dead letters of a group again. Doesn't wait for completion. */
     public RedriveStatus redrive(String brokerAddress, RedriveOrder order) {
-        return ask(brokerAddress, RedriveRequestHeader.START, order.group(), order.toJson())
-                .redrives()
-                .get(0);
+        String action = order.fetches() ? RedriveRequestHeader.FETCH : RedriveRequestHeader.START;
+        return ask(brokerAddress, action, order.group(), order.toJson()).redrives().get(0);
     }
 
     /** The latest redrives of a group on a broker, oldest first. */

@@ -56,6 +56,9 @@ public final class DeadLetterSelection implements Selection {
             return NoCopy.NOT_SELECTED;
         }
         String target = target(letter);
+        if (order.fetches() && target.equals(GroupName.retryTopic(order.group()))) {
+            return NoCopy.NOT_SELECTED; // its own broker has sent it
+        }
         String problem = targets.problem(target);
         if (problem.isEmpty() && order.target().isEmpty()) {
             problem =
@@ -70,7 +73,7 @@ public final class DeadLetterSelection implements Selection {
     /** The copies of earlier releases name the physical offset of their dead letter. */
     @Override
     public OptionalLong sourceOfUnmarked(RecordScanner copy) {
-        return isRedriven(copy)
+        return !order.fetches() && isRedriven(copy)
                 ? SourceRecord.read(store, copy.sourceOffset(), SourceRecord::queueOffset)
                         .map(OptionalLong::of)
                         .orElseGet(OptionalLong::empty)

@@ -61,7 +61,7 @@ public final class RedriveFeature {
                 work.add(all);
             } else if (needs.contains(scope.topic())) {
                 String words =
-                        "%d dead letters of group '%s', whose redrive may need the topic there"
+                        "%d dead letters of group '%s', which dlqRedrive still reaches"
                                 .formatted(all.count(), group);
                 work.add(Work.of(Work.Fate.LEFT, all.count(), words));
             }

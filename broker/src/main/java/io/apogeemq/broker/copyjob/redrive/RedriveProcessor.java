@@ -36,7 +36,7 @@ public final class RedriveProcessor {
                                             .action()
                                             .equals(RedriveRequestHeader.STATUS),
                             Permission.changing(
-                                    "Update on the group; for a target other than its retry topic, Sub on its dead letters and Pub on the target; for the original topics, super user",
+                                    "Update on the group; for a target other than its retry topic, Sub on its dead letters and Pub on the target; for the original topics, super user; to fetch from another broker, Update on the cluster",
                                     RedriveProcessor::requireRights));
 
     private static final Logger log = LoggerFactory.getLogger(RedriveProcessor.class);
@@ -58,14 +58,18 @@ public final class RedriveProcessor {
         var header = RedriveRequestHeader.read(request.fields());
         String group = header.group();
         switch (header.action()) {
-            case RedriveRequestHeader.START -> acknowledge(start(order(request), reply), reply);
+            case RedriveRequestHeader.START, RedriveRequestHeader.FETCH ->
+                    acknowledge(start(order(request), reply), reply);
             case RedriveRequestHeader.STATUS -> answer(reply, redrives.of(group));
             case RedriveRequestHeader.STOP -> {
                 redrives.stop(group);
                 answer(reply, redrives.of(group));
             }
             default ->
-                    throw invalid("action '" + header.action() + "' must be start, status or stop");
+                    throw invalid(
+                            "action '"
+                                    + header.action()
+                                    + "' must be start, fetch, status or stop");
         }
     }
 
@@ -89,6 +93,9 @@ public final class RedriveProcessor {
                             + order.messagesPerSecond()
                             + "' must be from 1 to "
                             + MAX_RATE);
+        }
+        if (order.fetches() && (order.filter().originTopic().isEmpty() || order.sourceEnd() < 0)) {
+            throw invalid("a fetch needs an origin topic, and a sourceEnd of at least 0");
         }
         String peer = reply.connection().remoteAddress().getAddress().getHostAddress();
         RedriveStatus started = redrives.start(order, peer);
@@ -122,12 +129,16 @@ public final class RedriveProcessor {
     /** A start takes its group from the body. Dead letters may name any topic as their origin. */
     private static void requireRights(RemotingCommand request, Rights rights) {
         var header = RedriveRequestHeader.read(request.fields());
-        if (!header.action().equals(RedriveRequestHeader.START)) {
+        if (!List.of(RedriveRequestHeader.START, RedriveRequestHeader.FETCH)
+                .contains(header.action())) {
             rights.requireGroup(header.group(), List.of(UPDATE));
             return;
         }
         RedriveOrder order = order(request);
         rights.requireGroup(order.group(), List.of(UPDATE));
+        if (order.fetches()) {
+            rights.requireCluster(List.of(UPDATE)); // as for any job that reads another broker
+        }
         if (order.target().isEmpty()) {
             rights.requireSuperUser();
         } else if (!order.target().equals(GroupName.retryTopic(order.group()))) {

@@ -68,6 +68,10 @@ public final class RedriveTargets {
         return topics.find(topic).isPresent();
     }
 
+    void create(String deadLetters) {
+        topics.createIfAbsent(TopicConfig.of(deadLetters, 1, 1, QueuePermission.READ_WRITE));
+    }
+
     /** Why nothing can be sent to the topic; empty if it can. */
     String problem(String topic) {
         if (topic.isEmpty()) {

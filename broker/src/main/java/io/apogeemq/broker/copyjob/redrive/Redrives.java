@@ -91,12 +91,15 @@ public final class Redrives {
      */
     synchronized RedriveStatus start(RedriveOrder order, String requestedBy) {
         String deadLetters = GroupName.deadLetterTopic(order.group());
-        if (!targets.exists(deadLetters)) {
+        if (!order.fetches() && !targets.exists(deadLetters)) {
             throw new RequestRefused(
                     ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
                     "group '" + order.group() + "' has no dead letters on this broker");
         }
-        String problem = order.target().isEmpty() ? "" : targets.problem(order.target());
+        String needed = order.fetches() ? order.filter().originTopic() : order.target();
+        // The topic of dead letters may exist only for an earlier fetch.
+        boolean hasNone = !order.fetches() && store.nextOffset(deadLetters, 0) == 0;
+        String problem = needed.isEmpty() || hasNone ? "" : targets.problem(needed);
         if (!problem.isEmpty()) {
             throw RequestRefused.invalid(problem);
         }
@@ -111,6 +114,7 @@ public final class Redrives {
                                 + "' is running: wait for its end or stop it");
             }
         }
+        targets.create(deadLetters); // tools look for redrives in its route
         SortedMap<Long, RedriveStatus> all = all();
         RedriveStatus first =
                 new RedriveStatus(
@@ -120,8 +124,8 @@ public final class Redrives {
                         store.now(),
                         0,
                         false,
-                        store.minOffset(deadLetters, 0),
-                        store.maxOffset(deadLetters, 0),
+                        order.fetches() ? 0 : store.minOffset(deadLetters, 0),
+                        order.fetches() ? order.sourceEnd() : store.maxOffset(deadLetters, 0),
                         store.offsets().max(),
                         0,
                         0,
@@ -164,7 +168,7 @@ public final class Redrives {
         RedriveOrder order = from.order();
         return new CopyOrder(
                 jobName(from),
-                engine.brokerName(),
+                order.fetches() ? order.sourceBroker() : engine.brokerName(),
                 GroupName.deadLetterTopic(order.group()),
                 order.target(),
                 true,

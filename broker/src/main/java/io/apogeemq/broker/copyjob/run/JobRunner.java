@@ -111,7 +111,9 @@ final class JobRunner implements AutoCloseable {
 
     private JobRun run(Job job) {
         CopyOrder order = job.spec().order();
-        boolean isLocal = job.isRedrive() || order.sourceBroker().equals(parts.brokerName());
+        boolean isLocal =
+                job.spec().redrive().filter(it -> !it.order().fetches()).isPresent()
+                        || order.sourceBroker().equals(parts.brokerName());
         Source source =
                 isLocal
                         ? new SourceQueues(parts.store(), parts.topics()).of(order.sourceTopic())

@@ -9,16 +9,23 @@ import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.output.TimeText;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.DeadLetters;
 import io.apogeemq.client.admin.ServerUnreachableException;
 import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import io.apogeemq.remoting.protocol.redrive.RedriveList;
 import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
 import io.apogeemq.remoting.protocol.redrive.RedriveStatus;
+import io.apogeemq.remoting.protocol.route.QueueData;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Makes the brokers send dead letters of a group again, waits, and prints the result. Without a
@@ -125,19 +132,102 @@ public final class RedriveDeadLetters {
             RedriveOrder order,
             TreeMap<String, RedriveList> results) {
         DeadLetters deadLetters = call.admin().deadLetters();
-        TreeMap<String, Long> started = new TreeMap<>();
-        brokers.each(address -> started.put(address, deadLetters.redrive(address, order).id()));
+        TreeMap<String, RedriveStatus> started = new TreeMap<>();
+        brokers.each(address -> started.put(address, deadLetters.redrive(address, order)));
         brokers.each(
                 address -> {
                     if (started.containsKey(address)) {
-                        RedriveStatus ended =
-                                call.await(
-                                        () -> status(call, address, order, started.get(address)),
-                                        status -> !status.isRunning(),
-                                        status -> words(address, status));
-                        results.put(address, new RedriveList(List.of(ended)));
+                        awaitEnd(call, address, started.get(address), results);
                     }
                 });
+        brokers.each(
+                address -> {
+                    RedriveStatus own =
+                            started.containsKey(address) && results.containsKey(address)
+                                    ? results.get(address).redrives().get(0)
+                                    : null;
+                    if (own != null
+                            && own.complete()
+                            && own.skipped() > 0
+                            && List.of("", GroupName.retryTopic(order.group()))
+                                    .contains(order.target())) {
+                        fetchSkipped(call, address, own, results);
+                    }
+                });
+    }
+
+    /** A broker skips the dead letters that need a topic which has moved away. A broker with that topic fetches them. */
+    private static void fetchSkipped(
+            Invocation call,
+            String address,
+            RedriveStatus ended,
+            TreeMap<String, RedriveList> results) {
+        AdminClient admin = call.admin();
+        RedriveOrder order = ended.order();
+        BrokerNode source =
+                admin.cluster()
+                        .brokerAt(address)
+                        .orElseThrow(
+                                () ->
+                                        new CommandFailed(
+                                                "broker '" + address + "' has left the routes"));
+        List<String> topics =
+                admin
+                        .groups()
+                        .progressInCluster(order.group(), source.cluster())
+                        .offsetTable()
+                        .keySet()
+                        .stream()
+                        .map(MessageQueue::topic)
+                        .distinct()
+                        .filter(
+                                it ->
+                                        !TopicName.isRetry(it)
+                                                && List.of("", it)
+                                                        .contains(order.filter().originTopic()))
+                        .toList();
+        for (String topic : topics) {
+            List<QueueData> open =
+                    admin.topics().route(topic).queueDatas().stream()
+                            .filter(it -> it.perm() != 0)
+                            .toList();
+            if (open.stream().noneMatch(it -> it.brokerName().equals(source.brokerName()))) {
+                open.stream()
+                        .max(Comparator.comparingInt(QueueData::perm))
+                        .ifPresent(
+                                best -> {
+                                    String other =
+                                            admin.cluster().master(best.brokerName()).address();
+                                    RedriveOrder part =
+                                            order.fetching(
+                                                    topic, source.brokerName(), ended.endOffset());
+                                    awaitEnd(
+                                            call,
+                                            other,
+                                            admin.deadLetters().redrive(other, part),
+                                            results);
+                                });
+            }
+        }
+    }
+
+    private static void awaitEnd(
+            Invocation call,
+            String address,
+            RedriveStatus started,
+            TreeMap<String, RedriveList> results) {
+        RedriveStatus ended =
+                call.await(
+                        () -> status(call, address, started.order(), started.id()),
+                        status -> !status.isRunning(),
+                        status -> words(address, status));
+        results.merge(
+                address,
+                new RedriveList(List.of(ended)),
+                (earlier, later) ->
+                        new RedriveList(
+                                Stream.concat(earlier.redrives().stream(), Stream.of(ended))
+                                        .toList()));
     }
 
     private static RedriveStatus status(
@@ -183,6 +273,9 @@ public final class RedriveDeadLetters {
                 + state
                 + ": "
                 + status.sent()
+                + (status.order().fetches()
+                        ? " of broker '" + status.order().sourceBroker() + "'"
+                        : "")
                 + (status.order().dryRun() ? " would be sent to " : " sent to ")
                 + (target.isEmpty() ? "their origin topics" : target)
                 + (status.skipped() == 0
@@ -196,7 +289,7 @@ public final class RedriveDeadLetters {
         for (RedriveList list : results.values()) {
             for (RedriveStatus status : list.redrives()) {
                 sent += status.sent();
-                skipped += status.skipped();
+                skipped += status.order().fetches() ? -status.sent() : status.skipped();
             }
         }
         if (skipped > 0) {

@@ -54,7 +54,10 @@ record Metadata(
 
     private static List<Setting> beyondTables(List<Setting> all) {
         return all.stream()
-                .filter(it -> !List.of(Setting.TOPIC, Setting.GROUP, Setting.GROUP_ATTRIBUTES).contains(it.kind()))
+                .filter(
+                        it ->
+                                !List.of(Setting.TOPIC, Setting.GROUP, Setting.GROUP_ATTRIBUTES)
+                                        .contains(it.kind()))
                 .toList();
     }
 

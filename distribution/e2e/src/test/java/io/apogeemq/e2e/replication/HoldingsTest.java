@@ -81,6 +81,16 @@ class HoldingsTest {
     }
 
     @Test
+    void aQuotaForTheWholeClusterKeepsNoOtherSettingOfItsGroupFromFollowing() {
+        setEverythingOn("a");
+        admin("updateQuota -g G --messages 20");
+
+        cluster.run("topicExpand -t Orders -b b");
+
+        assertEverythingOn("b");
+    }
+
+    @Test
     void aMoveTakesWhatWasSetWhileItCopied() {
         cluster.runUntil("Step 3", MOVE);
         setEverythingOn("a");
@@ -316,7 +326,7 @@ class HoldingsTest {
     }
 
     @Test
-    void aRedriveFailsForAGroupThatPopsATopicWhichHasLeft() {
+    void aGroupThatPopsGetsItsDeadLettersWhereTheTopicHasMoved() {
         admin("updateSubGroup -g P -r 0 -b " + cluster.master("a"));
         cluster.send("Orders", 1);
         var group = new PoppingGroup(cluster.admin(), cluster.master("a"));
@@ -327,18 +337,28 @@ class HoldingsTest {
                                 && cluster.history("%DLQ%P").size() == 1,
                 () -> "no dead letter");
 
-        for (String command : List.of(MOVE, MOVE + " --finish")) {
-            cluster.run(command);
+        List<String> dead = cluster.history("%DLQ%P");
 
-            CommandLineRun redrive = exactly("dlqRedrive -g P --all");
-
-            assertTrue(
-                    redrive.exitCode() != 0 && redrive.out().contains("topic 'Orders'"),
-                    redrive::toString);
-        }
-        cluster.run("topicExpand -t Orders -b a");
+        cluster.run(MOVE);
         admin("dlqRedrive -g P --all");
-        assertEquals(1, group.pop(1).size());
+        assertEquals(dead, cluster.history(PoppingGroup.RETRIES));
+        cluster.run(MOVE + " --finish");
+        String output = admin("dlqRedrive -g P --all");
+
+        assertTrue(output.contains("1 of broker 'a' sent"), output);
+        assertEquals(List.of(dead.get(0), dead.get(0)), cluster.history(PoppingGroup.RETRIES));
+        assertTrue(admin("dlqRedrive -g P --status").contains("of broker 'a'"));
+    }
+
+    @Test
+    void deadLettersGoBackToAnOriginThatHasMoved() {
+        List<String> dead = cluster.makeDeadLetters(3, "a");
+        cluster.run("topicMove -t Poison --to b --finish");
+
+        admin("dlqRedrive -g Failing --all --toOrigin --dryRun");
+        admin("dlqRedrive -g Failing --all --toOrigin");
+
+        assertEquals(dead, sorted(cluster.consume("Failing", "Poison")));
     }
 
     @Test

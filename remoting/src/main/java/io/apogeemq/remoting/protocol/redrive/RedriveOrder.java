@@ -12,15 +12,49 @@ import java.util.Objects;
  * @param target topic that gets the copies; empty: the topic each message came from
  * @param messagesPerSecond maximum rate
  * @param dryRun only count the messages
+ * @param sourceBroker usually empty; else the broker name whose dead letters are fetched. Only those are sent that need the filter's origin topic on this broker
+ * @param sourceEnd queue offset behind the last dead letter there
  */
 public record RedriveOrder(
-        String group, DeadLetterFilter filter, String target, int messagesPerSecond, boolean dryRun)
+        String group,
+        DeadLetterFilter filter,
+        String target,
+        int messagesPerSecond,
+        boolean dryRun,
+        String sourceBroker,
+        long sourceEnd)
         implements JsonBody {
 
     public RedriveOrder {
         Objects.requireNonNull(group, "group");
         Objects.requireNonNull(filter, "filter");
         Objects.requireNonNull(target, "target");
+    }
+
+    /** For the broker's own dead letters. */
+    public RedriveOrder(
+            String group,
+            DeadLetterFilter filter,
+            String target,
+            int messagesPerSecond,
+            boolean dryRun) {
+        this(group, filter, target, messagesPerSecond, dryRun, "", 0);
+    }
+
+    /** The part of this order that a broker can't carry out because it no longer has a topic, for one that has it. */
+    public RedriveOrder fetching(String topic, String broker, long end) {
+        var ofTopic =
+                new DeadLetterFilter(
+                        filter.ids(),
+                        filter.key(),
+                        topic,
+                        filter.beginMillis(),
+                        filter.endMillis());
+        return new RedriveOrder(group, ofTopic, target, messagesPerSecond, dryRun, broker, end);
+    }
+
+    public boolean fetches() {
+        return !sourceBroker.isEmpty();
     }
 
     public static RedriveOrder fromJson(byte[] body) {
@@ -33,7 +67,9 @@ public record RedriveOrder(
                 DeadLetterFilter.read(in.objectOrEmpty("filter")),
                 in.stringOr("target", ""),
                 in.requireInt("messagesPerSecond"),
-                in.booleanOr("dryRun", false));
+                in.booleanOr("dryRun", false),
+                in.stringOr("sourceBroker", ""),
+                in.longOr("sourceEnd", 0));
     }
 
     @Override
@@ -42,8 +78,10 @@ public record RedriveOrder(
                 .member("dryRun", dryRun)
                 .member("filter", filter)
                 .member("group", group)
-                .member("messagesPerSecond", messagesPerSecond)
-                .member("target", target)
-                .endObject();
+                .member("messagesPerSecond", messagesPerSecond);
+        if (fetches()) {
+            out.member("sourceBroker", sourceBroker).member("sourceEnd", sourceEnd);
+        }
+        out.member("target", target).endObject();
     }
 }

@@ -9,13 +9,16 @@ import java.util.Objects;
  * Header of REDRIVE_DEAD_LETTERS (30002), a request that only ApogeeMQ has. The answer is a {@link
  * RedriveList}.
  *
- * @param action {@link #START}, {@link #STATUS} or {@link #STOP}
+ * @param action {@link #START}, {@link #FETCH}, {@link #STATUS} or {@link #STOP}
  * @param group group whose dead letters are meant
  */
 public record RedriveRequestHeader(String action, String group) implements CommandHeader {
 
     /** Start a redrive; the body is a {@link RedriveOrder}. Answered with the new redrive. */
     public static final String START = "start";
+
+    /** Like {@link #START}, for an order with a source broker. Earlier releases would ignore that, and refuse this. */
+    public static final String FETCH = "fetch";
 
     /** Report the latest redrives of the group. */
     public static final String STATUS = "status";
