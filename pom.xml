@@ -663,6 +663,7 @@
                 <crash.timerStepsWithDamage>4000000</crash.timerStepsWithDamage>
                 <crash.delayCuts>5000</crash.delayCuts>
                 <crash.clusters>10000</crash.clusters>
+                <crash.plans>1000</crash.plans>
                 <copy.seeds>500</copy.seeds>
                 <pop.seeds>1000</pop.seeds>
                 <!-- These need the servers: distribution/checks/check-tools installs them. -->
@@ -685,6 +686,7 @@
                                 <crash.timerStepsWithDamage>${crash.timerStepsWithDamage}</crash.timerStepsWithDamage>
                                 <crash.delayCuts>${crash.delayCuts}</crash.delayCuts>
                                 <crash.clusters>${crash.clusters}</crash.clusters>
+                                <crash.plans>${crash.plans}</crash.plans>
                                 <copy.seeds>${copy.seeds}</copy.seeds>
                                 <pop.seeds>${pop.seeds}</pop.seeds>
                                 <test.mariadb>${test.mariadb}</test.mariadb>

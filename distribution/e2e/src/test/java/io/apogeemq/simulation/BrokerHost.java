@@ -53,6 +53,7 @@ final class BrokerHost {
     private final Timeline time;
     private final Network network;
     private final Layout layout;
+    private final List<String> settings;
     private final String ip;
     private SimulatedDisk disk;
     private SimulatedProcess process;
@@ -63,7 +64,9 @@ final class BrokerHost {
     private boolean hasLostPages;
     private boolean isStale;
 
-    BrokerHost(Timeline time, Network network, Layout layout, int number) {
+    /** @param settings overrule the usual ones */
+    BrokerHost(Timeline time, Network network, Layout layout, int number, String... settings) {
+        this.settings = List.of(settings);
         this.time = time;
         this.network = network;
         this.layout = layout;
@@ -121,6 +124,7 @@ final class BrokerHost {
         List<String> words = new ArrayList<>(SETTINGS);
         words.add("brokerIP1=" + ip);
         words.addAll(layout.settings(isConfiguredMaster));
+        words.addAll(settings);
         BrokerConfig read =
                 BrokerConfig.of(
                         BrokerConfigKeys.SCHEMA.resolver().words(words).resolve(),

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 final class NameServer {
     static final String HOST = "127.0.3.1";
     static final int PORT = 9876;
+    static final String ADDRESS = HOST + ":" + PORT;
 
     private final Map<Connection, RegisterBrokerRequestHeader> registered = new LinkedHashMap<>();
 

@@ -30,9 +30,9 @@ final class Producers {
     static final int NAME_LENGTH = 7;
 
     private static final Logger log = LoggerFactory.getLogger(Producers.class);
-    private static final String GROUP = "producers";
+    static final String GROUP = "producers";
     private static final int PRODUCERS = 3;
-    private static final byte[] HEARTBEAT =
+    static final byte[] HEARTBEAT =
             """
             {"clientID":"producer","consumerDataSet":[],"producerDataSet":[{"groupName":"producers"}]}
             """
@@ -171,28 +171,29 @@ final class Producers {
         promises.acknowledged(name, physicalOffset, sentAt);
         if (kind.isHalf()) {
             RemotingCommand end =
-                    end(receipt.requireLong("queueOffset"), physicalOffset, name, false);
+                    end(TOPIC, receipt.requireLong("queueOffset"), physicalOffset, name, false);
             process.after(time.upTo(Timeline.SECOND), () -> client.oneway(broker.address(), end));
         }
     }
 
-    private static void answerCheck(RemotingCommand request, Reply reply) {
+    static void answerCheck(RemotingCommand request, Reply reply) {
         HeaderFields half = request.fields();
         reply.connection()
                 .oneway(
                         end(
+                                half.requireString("topic"),
                                 half.requireLong("tranStateTableOffset"),
                                 half.requireLong("commitLogOffset"),
                                 half.requireString("msgId"),
                                 true));
     }
 
-    private static RemotingCommand end(
-            long queueOffset, long physicalOffset, String name, boolean isChecked) {
+    static RemotingCommand end(
+            String topic, long queueOffset, long physicalOffset, String name, boolean isChecked) {
         return RemotingCommand.request(
                 RequestCode.END_TRANSACTION,
                 new EndTransactionRequestHeader(
-                        TOPIC,
+                        topic,
                         GROUP,
                         queueOffset,
                         physicalOffset,

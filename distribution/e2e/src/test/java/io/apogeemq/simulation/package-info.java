@@ -3,6 +3,7 @@
  * threads, network and disks. Only Raft and the name server are replaced by their contracts.
  *
  * <p>Begin at {@code Scenario}. {@code Faults} has what goes wrong, {@code Promises} what must hold.
+ * {@code GrowthScenario} runs plans of growth on several broker names instead.
  *
  * <p>Threads: one task runs at a time, so nothing here needs a lock.
  */

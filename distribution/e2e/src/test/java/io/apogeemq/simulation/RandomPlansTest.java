@@ -1,0 +1,42 @@
+package io.apogeemq.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.apogeemq.e2e.Nightly;
+import io.apogeemq.store.crash.SeedRuns;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Plays random plans of growth. {@code -Dcrash.seed} plays one seed again, with all commands and logs;
+ * {@code -Dcrash.plans} and {@code -Dcrash.firstSeed} choose others.
+ */
+class RandomPlansTest {
+    private static final int SEEDS = 6;
+
+    @Test
+    void plansLoseNoMessageAndNoSetting() {
+        Long replayed = Long.getLong("crash.seed");
+        if (replayed != null) {
+            GrowthScenario.play(replayed, true);
+            return;
+        }
+        SeedRuns.playFixed(
+                "plans",
+                SEEDS,
+                seed -> {
+                    GrowthScenario.play(seed, false);
+                    return 1;
+                });
+    }
+
+    @Test
+    @Nightly
+    void aSeedAlwaysHasTheSameHistory() {
+        for (long seed = 1; seed <= 5; seed++) {
+            assertEquals(
+                    GrowthScenario.play(seed, false),
+                    GrowthScenario.play(seed, false),
+                    "seed " + seed);
+        }
+    }
+}
