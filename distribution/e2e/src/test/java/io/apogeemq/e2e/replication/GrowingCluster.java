@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Several broker names in this process, with an operator and with clients that act only when told to. */
 final class GrowingCluster implements AutoCloseable {
@@ -68,9 +69,17 @@ final class GrowingCluster implements AutoCloseable {
 
     void start(String... brokers) {
         for (String broker : brokers) {
-            var server = servers.start(broker, "brokerName=" + broker, "messageDelayLevel=1s 1h");
-            Deadline.await(() -> server.registeredCount() == 1, () -> "not registered");
+            startWith(broker, "messageDelayLevel=1s 1h");
         }
+    }
+
+    void startWith(String broker, String... settings) {
+        var server =
+                servers.start(
+                        broker,
+                        Stream.concat(Stream.of("brokerName=" + broker), Stream.of(settings))
+                                .toArray(String[]::new));
+        Deadline.await(() -> server.registeredCount() == 1, () -> "not registered");
     }
 
     FillingDisk disk(String broker) {

@@ -395,17 +395,12 @@ class HoldingsTest {
     @Test
     void aTransactionThatWasGivenUpIsLeftBehindByItsOwnTopicOnly() {
         cluster.createTopic("a", "Idle", 1);
-        cluster.admin()
-                .cluster()
-                .updateBrokerConfig(
-                        cluster.master("a"),
-                        Map.of(
-                                "transactionTimeOut",
-                                "100",
-                                "transactionCheckInterval",
-                                "100",
-                                "transactionCheckMax",
-                                "1"));
+        cluster.stop("a");
+        cluster.startWith(
+                "a",
+                "transactionTimeOut=100",
+                "transactionCheckInterval=100",
+                "transactionCheckMax=1");
         try (TransactionProducer transactions =
                 TransactionProducer.builder()
                         .sending(Producer.builder().nameServers(cluster.nameServers()).group("T"))
