@@ -15,7 +15,7 @@ import java.util.function.ToIntFunction;
  */
 public final class TopicCharges {
     public static final int TOPIC_BYTES = 384;
-    public static final int COUNTERS_BYTES = 1792;
+    public static final int COUNTERS_BYTES = 2304;
     public static final int QUEUE_BYTES = 320;
 
     /** Each group of a topic gets an offset in each new queue. */

@@ -312,6 +312,23 @@ class HostilePeersTest {
     }
 
     @Test
+    void oneAddressCannotTakeAllConnections() throws Exception {
+        loops.budget().setLimit(Holding.CONNECTIONS, 4L * ConnectionLimit.CONNECTION_BYTES);
+        try (Socket one = connect();
+                Socket two = connect();
+                Socket three = connect()) {
+            await().until(() -> server.connections() == 3);
+            try (Socket four = connect()) {
+                assertTrue(isClosedByPeer(four));
+            }
+            assertTrue(one.isConnected() && two.isConnected() && three.isConnected());
+            assertEquals(3, server.connections());
+        }
+        await().until(() -> loops.budget().all().bytes(Holding.CONNECTIONS) == 0);
+        assertStillServes();
+    }
+
+    @Test
     void answersBusyToAPeerWithTooManyRequestsInFlight() throws Exception {
         loops.budget().setLimit(Holding.REQUESTS, 2 * 10 * 256);
         try (Socket socket = connect()) {
