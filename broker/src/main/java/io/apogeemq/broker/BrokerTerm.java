@@ -1,7 +1,6 @@
 package io.apogeemq.broker;
 
 import io.apogeemq.broker.access.AccessFeature;
-import io.apogeemq.broker.access.GuardFeature;
 import io.apogeemq.broker.access.UserSources;
 import io.apogeemq.broker.ack.ChangeAcks;
 import io.apogeemq.broker.ack.Replicas;
@@ -120,7 +119,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             // Tables
             var changeAcks = new ChangeAcks(host.store(), this::replicas, host.scheduler());
             state = new StateFeature(host, changeAcks);
-            new AccessFeature(host, state, users, this::followedMaster);
+            new AccessFeature(host, state, users, config.bindAddress(), this::followedMaster);
             var stats = new StatsFeature(host, state, counters);
             var topics =
                     new TopicFeature(
@@ -153,7 +152,6 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             follower = new FollowerFeature(core, election, storeChanges, replication, delays);
 
             // Administration
-            new GuardFeature(host, config.bindAddress());
             new FailoverFeature(host, election);
             new BackupFeature(host, follower.tables());
             new StorageFeature(host);
@@ -275,11 +273,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
 
     private ReplicationFeature.Config replicating() {
         return new ReplicationFeature.Config(
-                config.identity(),
-                config.bindAddress(),
-                host.nameServers(),
-                config.replication(),
-                config.send());
+                config.identity(), config.bindAddress(), config.replication(), config.send());
     }
 
     private void change(BrokerConfig changed) {

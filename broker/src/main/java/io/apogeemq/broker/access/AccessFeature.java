@@ -3,6 +3,7 @@ package io.apogeemq.broker.access;
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.broker.feature.RunsOn.IO;
 import static io.apogeemq.remoting.access.Permission.SUPER_USER;
 import static io.apogeemq.remoting.code.RequestCode.AUTH_CREATE_ACL;
 import static io.apogeemq.remoting.code.RequestCode.AUTH_CREATE_USER;
@@ -17,17 +18,20 @@ import static io.apogeemq.remoting.code.RequestCode.AUTH_UPDATE_USER;
 import static io.apogeemq.remoting.code.RequestCode.DELETE_ACL_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.EXPLAIN_ACCESS;
 import static io.apogeemq.remoting.code.RequestCode.EXPORT_USER;
+import static io.apogeemq.remoting.code.RequestCode.GET_ACCESS_STATE;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CLUSTER_ACL_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CLUSTER_ACL_INFO;
 import static io.apogeemq.remoting.code.RequestCode.IMPORT_USER;
 import static io.apogeemq.remoting.code.RequestCode.ROTATE_PASSWORD;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_ACL_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_GLOBAL_WHITE_ADDRS_CONFIG;
+import static io.apogeemq.remoting.code.RequestCode.WHO_AM_I;
 
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.server.AccessRequests;
 import io.apogeemq.remoting.server.RequestProcessor;
 import java.time.Duration;
 import java.util.Optional;
@@ -47,6 +51,7 @@ public final class AccessFeature {
             FeatureHost host,
             StateFeature state,
             UserSources outside,
+            String bindAddress,
             Supplier<Optional<String>> master) {
         directory = USERS.in(host, () -> open(state, outside));
         state.holdings()
@@ -59,6 +64,10 @@ public final class AccessFeature {
         var accounts = new AccountAdmin(directory, outside.files(), host.identity(), host.clock());
         var explainer =
                 new AccessExplainer(directory, host.guard().config(), host.live()::isAccessLogOnly);
+        var access = new AccessRequests(host.guard(), bindAddress);
+        host.serve(GET_ACCESS_STATE, access::state, AccessRequests.STATE, ADMIN, ANY_ROLE);
+        host.serve(WHO_AM_I, access::whoAmI, AccessRequests.WHO_AM_I, IO, ANY_ROLE);
+
         Permission looking = SUPER_USER.reading();
         BiConsumer<Integer, RequestProcessor> serveChange = servingChanges(host, master);
         serveChange.accept(AUTH_CREATE_USER, users::create);

@@ -146,6 +146,10 @@ public final class AckPolicy {
      * @throws RequestRefused if too few replicas are in sync
      */
     public void requireReplicas() {
+        require(replicas);
+    }
+
+    static void require(Replicas replicas) {
         Optional<RequestRefused> shortage = replicas.shortage();
         if (shortage.isPresent()) {
             throw shortage.get();

@@ -34,12 +34,7 @@ public final class ChangeAcks implements Confirmations {
 
     @Override
     public void requireReplicas() {
-        replicas.get()
-                .shortage()
-                .ifPresent(
-                        refusal -> {
-                            throw refusal;
-                        });
+        AckPolicy.require(replicas.get());
     }
 
     @Override

@@ -125,12 +125,7 @@ final class DivertProcessor implements RequestProcessor {
     }
 
     private TopicConfig require(String topic) {
-        return topics.find(topic)
-                .orElseThrow(
-                        () ->
-                                new RequestRefused(
-                                        ResponseCode.TOPIC_NOT_EXIST,
-                                        "topic '" + topic + "' does not exist on this broker"));
+        return topics.require(topic, "topic '%s' does not exist on this broker");
     }
 
     private static void checkGroups(DivertOrder order) {

@@ -55,17 +55,13 @@ final class SourceProcessor {
                         wanted.topic(),
                         List.of(new CopyRange(wanted.queueId(), 0, batch.queue().maxOffset())))
                 .whenComplete(
-                        (done, failure) ->
-                                reply.send(
-                                        failure == null
-                                                ? RemotingCommand.response(
-                                                        ResponseCode.SUCCESS,
-                                                        null,
-                                                        batch.queue(),
-                                                        batch.records())
-                                                : RemotingCommand.response(
-                                                        ResponseCode.SYSTEM_ERROR,
-                                                        "its log can't be flushed")));
+                        (done, failure) -> {
+                            if (failure == null) {
+                                reply.succeed(batch.queue(), batch.records());
+                            } else {
+                                reply.fail(ResponseCode.SYSTEM_ERROR, "its log can't be flushed");
+                            }
+                        });
     }
 
     void hold(RemotingCommand request, Reply reply) {

@@ -2,6 +2,7 @@ package io.apogeemq.broker.delay;
 
 import io.apogeemq.broker.stats.RecentRate;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Histogram;
 import io.apogeemq.store.timer.TimerStore;
 import java.util.Collections;
 import java.util.Map;
@@ -14,8 +15,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Threads: written by the thread {@code timer}, read by any.
  */
 public final class TimerStats {
+    private static final long[] LATENESS_MILLIS = {10, 100, 1_000, 10_000, 60_000};
+
     private final Clock clock;
-    private final Lateness lateness = new Lateness();
+    private final Histogram lateness = new Histogram(LATENESS_MILLIS);
     private final RecentRate takenIn;
     private final RecentRate delivered;
     private final Map<String, Counts> byTopic = new ConcurrentHashMap<>();
@@ -61,7 +64,7 @@ public final class TimerStats {
 
     void delivered(long lateMillis) {
         delivered.count();
-        lateness.add(lateMillis);
+        lateness.record(Math.max(0, lateMillis));
     }
 
     /** Notes the earliest second that has timers, or {@link TimerStore#NONE}. */
@@ -85,7 +88,15 @@ public final class TimerStats {
         return next == TimerStore.NONE ? 0 : Math.max(0, clock.millis() / 1000 - next);
     }
 
-    public Lateness lateness() {
-        return lateness;
+    /** Deliveries by how late they were, such as {@code 10ms:5 100ms:0 1000ms:0 10000ms:0 60000ms:0 more:0}. */
+    public String lateness() {
+        Histogram.Snapshot now = lateness.snapshot();
+        StringBuilder text = new StringBuilder();
+        long sooner = 0;
+        for (long limit : LATENESS_MILLIS) {
+            text.append(limit).append("ms:").append(now.countUpTo(limit) - sooner).append(' ');
+            sooner = now.countUpTo(limit);
+        }
+        return text.append("more:").append(now.count() - sooner).toString();
     }
 }

@@ -51,6 +51,13 @@ public final class FilterTable {
         throw refused("unknown expression type '" + type + "'; use TAG or SQL92");
     }
 
+    /** The filter of a subscription. A class filter is not run, so it wants all. */
+    public EntryFilter filter(SubscriptionData subscription) {
+        return subscription.classFilterMode()
+                ? EntryFilter.ALL
+                : filter(subscription.expressionType(), subscription.subString());
+    }
+
     private EntryFilter keep(
             ConcurrentHashMap<String, EntryFilter> cache, String expression, EntryFilter made) {
         int chars = expression.length() + ENTRY_CHARS;

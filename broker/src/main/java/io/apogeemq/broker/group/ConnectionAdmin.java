@@ -12,8 +12,6 @@ import io.apogeemq.remoting.protocol.group.GetProducerConnectionListRequestHeade
 import io.apogeemq.remoting.protocol.group.ProducerConnection;
 import io.apogeemq.remoting.protocol.group.ProducerTable;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.remoting.transport.Connection;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -49,7 +47,7 @@ final class ConnectionAdmin {
         for (ConsumerMember member : group.members()) {
             members.add(
                     new ClientConnection(
-                            address(member.connection()),
+                            member.connection().remoteText(),
                             member.clientId(),
                             member.language().name(),
                             member.version()));
@@ -75,7 +73,7 @@ final class ConnectionAdmin {
         for (ProducerMember member : group) {
             members.add(
                     new ClientConnection(
-                            address(member.connection()),
+                            member.connection().remoteText(),
                             member.clientId(),
                             member.language().name(),
                             member.version()));
@@ -99,14 +97,9 @@ final class ConnectionAdmin {
     private static ConnectedProducer producer(ProducerMember member) {
         return new ConnectedProducer(
                 member.clientId(),
-                "/" + address(member.connection()),
+                "/" + member.connection().remoteText(),
                 member.language().name(),
                 member.version(),
                 member.lastHeartbeatMillis());
-    }
-
-    private static String address(Connection connection) {
-        InetSocketAddress peer = connection.remoteAddress();
-        return peer.getAddress().getHostAddress() + ":" + peer.getPort();
     }
 }

@@ -252,11 +252,6 @@ public final class GroupConfigs implements StateTable {
         journal.changeLocally(this, () -> replace(table));
     }
 
-    /** Creates or updates a group. */
-    public void put(SubscriptionGroupConfig group) {
-        putAll(List.of(group));
-    }
-
     /** Creates or updates several groups, all or none. */
     public void putAll(Collection<SubscriptionGroupConfig> wanted) {
         journal.change(() -> wanted.stream().map(GroupConfigs::entry).toList());

@@ -74,9 +74,7 @@ final class FilterProbe {
 
     private EntryFilter filterOf(SubscriptionData subscription) {
         try {
-            return subscription.classFilterMode()
-                    ? EntryFilter.ALL
-                    : filters.filter(subscription.expressionType(), subscription.subString());
+            return filters.filter(subscription);
         } catch (RequestRefused e) {
             return tagsCode -> false; // its pulls are refused, so it gets nothing
         }

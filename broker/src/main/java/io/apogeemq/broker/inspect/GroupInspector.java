@@ -17,7 +17,6 @@ import io.apogeemq.remoting.protocol.inspect.GroupInspection;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection.FilterTrial;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection.Stall;
 import io.apogeemq.store.MessageStore;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.concurrent.TimeUnit;
@@ -72,10 +71,9 @@ final class GroupInspector {
     }
 
     private GroupInspection.Member member(ConsumerMember member) {
-        InetSocketAddress peer = member.connection().remoteAddress();
         return new GroupInspection.Member(
                 member.clientId(),
-                peer.getAddress().getHostAddress() + ":" + peer.getPort(),
+                member.connection().remoteText(),
                 member.isBroadcasting(),
                 TimeUnit.NANOSECONDS.toMillis(member.silentNanos(host.clock().nanoTime())),
                 List.copyOf(member.subscriptions().values()));

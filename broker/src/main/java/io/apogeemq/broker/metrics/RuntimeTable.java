@@ -216,7 +216,7 @@ final class RuntimeTable {
         timers.ifPresent(
                 all -> {
                     put(rows, "apogee.timersMalformed", all.malformed());
-                    rows.put("apogee.timerLateness", all.stats().lateness().toString());
+                    rows.put("apogee.timerLateness", all.stats().lateness());
                 });
         rows.put(
                 "timerEnqueueTps",

@@ -8,6 +8,7 @@ import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.offset.GetEarliestMsgStoretimeResponseHeader;
@@ -136,17 +137,15 @@ public final class OffsetProcessor {
         // Consumers commit once more when they give up a queue that was removed from the topic.
         if (!hasQueue(topic.get(), header.queueId())
                 && !store.hasQueue(header.topic(), header.queueId())) {
-            reply.fail(
-                    ResponseCode.INVALID_PARAMETER,
-                    "queueId '"
-                            + header.queueId()
-                            + "' is not a queue of topic '"
-                            + header.topic()
-                            + "'");
-            return;
+            throw noQueue(header.topic(), header.queueId());
         }
         groups.charges().pulling(header.consumerGroup(), topic.get(), reply);
         answer(reply, header, offsets.commit(header, reply.connection(), reply.isWanted()));
+    }
+
+    static RequestRefused noQueue(String topic, int queueId) {
+        return RequestRefused.invalid(
+                "queueId '" + queueId + "' is not a queue of topic '" + topic + "'");
     }
 
     static boolean hasQueue(TopicConfig topic, int queueId) {

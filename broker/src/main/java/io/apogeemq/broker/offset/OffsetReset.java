@@ -122,12 +122,7 @@ public final class OffsetReset {
             return targets;
         }
         if (!OffsetProcessor.hasQueue(topic, header.queueId())) {
-            throw RequestRefused.invalid(
-                    "queueId '"
-                            + header.queueId()
-                            + "' is not a queue of topic '"
-                            + header.topic()
-                            + "'");
+            throw OffsetProcessor.noQueue(header.topic(), header.queueId());
         }
         targets.put(
                 header.queueId(),
@@ -224,12 +219,7 @@ public final class OffsetReset {
     }
 
     private TopicConfig requireTopic(String topic) {
-        return topics.find(topic)
-                .orElseThrow(
-                        () ->
-                                new RequestRefused(
-                                        ResponseCode.TOPIC_NOT_EXIST,
-                                        "Topic " + topic + " not exist!"));
+        return topics.require(topic, "Topic %s not exist!");
     }
 
     private void requireGroup(String group) {

@@ -1,6 +1,5 @@
 package io.apogeemq.broker.pop;
 
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.pop.NotificationRequestHeader;
 import io.apogeemq.remoting.protocol.pop.NotificationResponseHeader;
@@ -71,11 +70,7 @@ final class NotificationProcessor {
         }
 
         private void answer(boolean hasMessage, boolean isFull) {
-            reply().send(
-                            RemotingCommand.response(
-                                    ResponseCode.SUCCESS,
-                                    null,
-                                    new NotificationResponseHeader(hasMessage, isFull)));
+            reply().succeed(new NotificationResponseHeader(hasMessage, isFull));
         }
     }
 }

@@ -36,11 +36,9 @@ import io.apogeemq.common.group.GroupName;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.pop.BatchAckBody;
 import io.apogeemq.remoting.protocol.pop.RequestMode;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
-import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -171,7 +169,7 @@ public final class PopFeature {
         host.serve(SET_MESSAGE_REQUEST_MODE, setMode, SET_MODE, ADMIN, MASTER);
         host.serve(
                 GET_ALL_MESSAGE_REQUEST_MODE,
-                this::showModes,
+                (request, reply) -> reply.succeed(CommandHeader.EMPTY, modes.all().toJson()),
                 Permission.listing(GROUP).orServer(),
                 ADMIN,
                 ANY_ROLE);
@@ -214,10 +212,6 @@ public final class PopFeature {
     /** Leases are found by these same two names, so a receipt reaches no others. */
     private static void requirePopping(Rights rights, String group, String namedTopic) {
         rights.requireConsuming(group, TopicMark.poppedTopic(group, namedTopic));
-    }
-
-    private void showModes(RemotingCommand request, Reply reply) {
-        reply.succeed(CommandHeader.EMPTY, modes.all().toJson());
     }
 
     public Counts counts() {

@@ -192,9 +192,7 @@ public final class PullChecks {
                             + "] topicConfig.readQueueNums:["
                             + topic.readQueueNums()
                             + "] consumer:["
-                            + connection.remoteAddress().getAddress().getHostAddress()
-                            + ":"
-                            + connection.remoteAddress().getPort()
+                            + connection.remoteText()
                             + "]");
         }
     }
@@ -226,19 +224,13 @@ public final class PullChecks {
                     ResponseCode.SUBSCRIPTION_NOT_LATEST, "the consumer's subscription not latest");
         }
         try {
-            return filter(subscription);
+            return filters.filter(subscription);
         } catch (RequestRefused e) { // another member's mistake must not stop this one
             SubscriptionData own = group.subscriptionOrNull(connection, pull.topic());
             if (own == null || own.equals(subscription)) {
                 throw e;
             }
-            return filter(own);
+            return filters.filter(own);
         }
-    }
-
-    private EntryFilter filter(SubscriptionData subscription) {
-        return subscription.classFilterMode()
-                ? EntryFilter.ALL
-                : filters.filter(subscription.expressionType(), subscription.subString());
     }
 }

@@ -201,13 +201,8 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
                                 identity.clusterName(),
                                 identity.brokerId()));
         return client.call(nameServer, request, UNREGISTER_TIMEOUT)
-                .handle(
-                        (response, failure) -> {
-                            if (response != null) {
-                                response.release();
-                            }
-                            return null; // a name server that is down will expire this broker
-                        });
+                .thenAccept(RemotingCommand::release)
+                .exceptionally(down -> null); // that name server will expire this broker
     }
 
     /** Number of name servers that know this broker, as far as it can tell. */

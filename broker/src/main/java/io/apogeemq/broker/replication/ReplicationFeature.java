@@ -13,7 +13,6 @@ import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.send.SendConfig;
 import io.apogeemq.remoting.access.Permission;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -25,7 +24,6 @@ public final class ReplicationFeature {
     public record Config(
             BrokerIdentity identity,
             String bindAddress,
-            List<String> nameServers,
             ReplicationConfig replication,
             SendConfig send) {}
 
@@ -42,7 +40,7 @@ public final class ReplicationFeature {
         this.host = host;
         Config config = current.get();
         members =
-                new GroupMembers(config.identity, config.nameServers, host.client(), host.clock());
+                new GroupMembers(config.identity, host.nameServers(), host.client(), host.clock());
         replicas =
                 new Replication(
                         host,
@@ -96,6 +94,6 @@ public final class ReplicationFeature {
     private void change(Config config) {
         acks.ifPresent(it -> it.change(config.send.ackTimeout()));
         replicas.change(config.replication);
-        members.change(config.identity, config.nameServers);
+        members.change(config.identity, host.nameServers());
     }
 }

@@ -293,7 +293,7 @@ final class MessageChecks {
                             + "] is illegal, "
                             + text(topic)
                             + " Producer: "
-                            + peer(connection));
+                            + connection.remoteText());
         }
     }
 
@@ -333,11 +333,5 @@ final class MessageChecks {
                 + ", attributes="
                 + topic.attributes()
                 + "]";
-    }
-
-    private static String peer(Connection connection) {
-        return connection.remoteAddress().getAddress().getHostAddress()
-                + ":"
-                + connection.remoteAddress().getPort();
     }
 }

@@ -20,7 +20,6 @@ import io.apogeemq.remoting.protocol.send.SendMessageResponseHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.transport.Connection;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -247,14 +246,10 @@ public final class ReplyMessageProcessor implements RequestProcessor {
                         properties.with(PropertyKeys.PUSH_REPLY_TIME, Long.toString(now)).encode(),
                         header.reconsumeTimes(),
                         header.unitMode(),
-                        text(replier.remoteAddress()),
+                        replier.remoteText(),
                         identity.address(),
                         now),
                 request.bodyBytes());
-    }
-
-    private static String text(InetSocketAddress address) {
-        return address.getAddress().getHostAddress() + ':' + address.getPort();
     }
 
     private static void settle(

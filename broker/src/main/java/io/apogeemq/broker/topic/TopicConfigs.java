@@ -8,6 +8,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestRefused;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
@@ -75,6 +76,17 @@ public final class TopicConfigs implements StateTable {
     /** The settings of a topic, if it exists. Hot: one lookup, no lock. */
     public Optional<TopicConfig> find(String topic) {
         return Optional.ofNullable(topics.get(topic));
+    }
+
+    /**
+     * @param remark of the refusal if it does not exist, with {@code %s} for its name. RocketMQ's differ by request
+     */
+    public TopicConfig require(String topic, String remark) {
+        return find(topic)
+                .orElseThrow(
+                        () ->
+                                new RequestRefused(
+                                        ResponseCode.TOPIC_NOT_EXIST, remark.formatted(topic)));
     }
 
     /** Number of queues of a topic that are both read and written; 0 if it does not exist. */

@@ -127,10 +127,12 @@ public final class TopicFeature {
                 Permission.topic(PUB, SUB, GET),
                 ADMIN,
                 ANY_ROLE);
-        var unused =
-                new UnusedQueues(
-                        configs, system, deletions, store, state.confirmations(), host.admin());
-        host.serve(CLEAN_UNUSED_TOPIC, unused::clean, Permission.cluster(UPDATE), ADMIN, ANY_ROLE);
+        host.serve(
+                CLEAN_UNUSED_TOPIC,
+                topics::cleanUnused,
+                Permission.cluster(UPDATE),
+                ADMIN,
+                ANY_ROLE);
         var summaries = new TopicSummaryRequests(configs, store, stats.counters());
         host.serve(
                 LIST_TOPIC_SUMMARIES, summaries::list, Permission.listing(TOPIC), ADMIN, ANY_ROLE);

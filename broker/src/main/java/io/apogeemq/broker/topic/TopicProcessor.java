@@ -43,7 +43,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles topic requests: create and change (17, 18), delete (215), show (351, 21, 305, 202).
+ * Handles topic requests: create and change (17, 18), delete (215, 316), show (351, 21, 305, 202).
  * Source: wire spec, "Administration requests" section 2; broker spec, "Topics".
  *
  * <p>Threads: admin; changes are answered when they are confirmed, statistics read the log.
@@ -223,11 +223,44 @@ public final class TopicProcessor {
                 deletions.delete(topic, request.fields(), confirmations, admin), reply);
     }
 
+    /**
+     * Handles CLEAN_UNUSED_TOPIC: deletes the queues of topics that no longer exist. A deletion leaves none,
+     * but a store from RocketMQ may have them. RocketMQ's tool sends this to slaves, too.
+     */
+    public void cleanUnused(RemotingCommand request, Reply reply) {
+        if (!topics.isChangeable()) {
+            reply.send(
+                    RemotingCommand.response(
+                            ResponseCode.SUCCESS,
+                            "a slave deletes the queues that its master deletes"));
+            return;
+        }
+        List<String> unused =
+                store.queueCounts().keySet().stream()
+                        .filter(
+                                topic ->
+                                        LostTopics.isOrdinary(topic)
+                                                && !systemTopics.contains(topic))
+                        .filter(topic -> topics.find(topic).isEmpty())
+                        .toList();
+        if (unused.isEmpty()) {
+            reply.succeed();
+            return;
+        }
+        confirmations.requireReplicas();
+        log.info(
+                "deleting queues without a topic on request topics={} peer={}",
+                unused,
+                reply.connection().remoteAddress());
+        Confirmations.answer(
+                deletions.deleteQueuesOf(unused, confirmations, admin), reply, new byte[0]);
+    }
+
     /** Handles GET_TOPIC_CONFIG. */
     public void config(RemotingCommand request, Reply reply) {
         TopicConfig topic =
                 requireTopic(GetTopicConfigRequestHeader.read(request.fields()).topic());
-        reply.send(answer(TopicConfigJson.toJson(topic)));
+        reply.succeed(CommandHeader.EMPTY, TopicConfigJson.toJson(topic));
     }
 
     /** Handles GET_ALL_TOPIC_CONFIG; always returns all topics, ignoring paging. */
@@ -238,7 +271,7 @@ public final class TopicProcessor {
 
     /** Handles GET_SYSTEM_TOPIC_LIST_FROM_BROKER. */
     public void systemTopics(RemotingCommand request, Reply reply) {
-        reply.send(answer(TopicList.of(systemTopics.names()).toJson()));
+        reply.succeed(CommandHeader.EMPTY, TopicList.of(systemTopics.names()).toJson());
     }
 
     /** Handles GET_TOPIC_STATS_INFO. */
@@ -254,19 +287,11 @@ public final class TopicProcessor {
                     new MessageQueue(name, brokerName, queueId),
                     new TopicOffset(store.minOffset(name, queueId), max, Math.max(0, lastStored)));
         }
-        reply.send(answer(new TopicStatsTable(offsets, stats.sendRate(name)).toJson()));
+        reply.succeed(
+                CommandHeader.EMPTY, new TopicStatsTable(offsets, stats.sendRate(name)).toJson());
     }
 
     private TopicConfig requireTopic(String name) {
-        return topics.find(name)
-                .orElseThrow(
-                        () ->
-                                new RequestRefused(
-                                        ResponseCode.TOPIC_NOT_EXIST,
-                                        "No topic in this broker. topic: " + name));
-    }
-
-    private static RemotingCommand answer(byte[] body) {
-        return RemotingCommand.response(ResponseCode.SUCCESS, null, CommandHeader.EMPTY, body);
+        return topics.require(name, "No topic in this broker. topic: %s");
     }
 }

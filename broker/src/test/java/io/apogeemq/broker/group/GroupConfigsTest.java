@@ -71,7 +71,7 @@ class GroupConfigsTest {
         groups.findOrCreate("unused");
         groups.saveThoseWith("saved"::equals);
         groups.tick();
-        groups.put(SubscriptionGroupConfig.named("wanted"));
+        groups.putAll(List.of(SubscriptionGroupConfig.named("wanted")));
 
         assertEquals(List.of(), groups.removeUnused("connected"::equals));
         clock.advance(GroupConfigs.UNUSED_TIME);
@@ -106,7 +106,7 @@ class GroupConfigsTest {
 
         assertNull(groups.findOrCreate("one-more"));
         assertNotNull(groups.findOrCreate("G0"));
-        groups.put(SubscriptionGroupConfig.named("one-more"));
+        groups.putAll(List.of(SubscriptionGroupConfig.named("one-more")));
         assertNotNull(groups.findOrNull("one-more"));
     }
 
@@ -121,7 +121,7 @@ class GroupConfigsTest {
 
     @Test
     void keepsSettingsOfAnAdministratorAcrossARestart() {
-        open().put(SubscriptionGroupConfig.builder("G").retryMaxTimes(3).build());
+        open().putAll(List.of(SubscriptionGroupConfig.builder("G").retryMaxTimes(3).build()));
 
         assertEquals(3, open().findOrNull("G").retryMaxTimes());
     }
@@ -129,10 +129,10 @@ class GroupConfigsTest {
     @Test
     void doesNotRewriteWhatDidNotChange() {
         GroupConfigs groups = open();
-        groups.put(SubscriptionGroupConfig.named("G"));
+        groups.putAll(List.of(SubscriptionGroupConfig.named("G")));
         long counter = groups.table().dataVersion().counter();
 
-        groups.put(SubscriptionGroupConfig.named("G"));
+        groups.putAll(List.of(SubscriptionGroupConfig.named("G")));
 
         assertEquals(counter, groups.table().dataVersion().counter());
     }
@@ -140,7 +140,7 @@ class GroupConfigsTest {
     @Test
     void forgetsADeletedGroup() {
         GroupConfigs groups = open();
-        groups.put(SubscriptionGroupConfig.named("G"));
+        groups.putAll(List.of(SubscriptionGroupConfig.named("G")));
 
         assertTrue(groups.remove("G", List.of()));
         assertFalse(groups.remove("G", List.of()));
@@ -162,7 +162,7 @@ class GroupConfigsTest {
                 }""");
 
         GroupConfigs groups = open();
-        groups.put(SubscriptionGroupConfig.named("other"));
+        groups.putAll(List.of(SubscriptionGroupConfig.named("other")));
 
         GroupConfigs again = open();
         assertEquals(7, again.findOrNull("SampleGroup").retryMaxTimes());
@@ -176,7 +176,9 @@ class GroupConfigsTest {
         GroupConfigs groups = open();
         journals.close();
 
-        assertThrows(RequestRefused.class, () -> groups.put(SubscriptionGroupConfig.named("G")));
+        assertThrows(
+                RequestRefused.class,
+                () -> groups.putAll(List.of(SubscriptionGroupConfig.named("G"))));
 
         assertNull(groups.findOrNull("G"));
     }

@@ -63,12 +63,15 @@ class RebalanceNoticeTest {
 
     @Test
     void doesNotNotifyIfDisabledForGroupOrBroker() {
-        configs.put(
-                SubscriptionGroupConfig.builder("G").notifyConsumerIdsChangedEnable(false).build());
+        configs.putAll(
+                List.of(
+                        SubscriptionGroupConfig.builder("G")
+                                .notifyConsumerIdsChangedEnable(false)
+                                .build()));
         join(MessageModel.CLUSTERING);
         assertEquals(List.of(), member.oneways());
 
-        configs.put(SubscriptionGroupConfig.named("G"));
+        configs.putAll(List.of(SubscriptionGroupConfig.named("G")));
         brokerTells = false;
         groups.leave("G", "c1", member);
         join(MessageModel.CLUSTERING);

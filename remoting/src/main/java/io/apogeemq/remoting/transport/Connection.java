@@ -17,6 +17,11 @@ public interface Connection {
     /** Address of the peer. */
     InetSocketAddress remoteAddress();
 
+    /** The same as {@code ip:port}. */
+    default String remoteText() {
+        return remoteAddress().getAddress().getHostAddress() + ':' + remoteAddress().getPort();
+    }
+
     /**
      * Pays for what this connection makes the server keep.
      *
