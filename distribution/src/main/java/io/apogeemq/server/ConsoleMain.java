@@ -3,6 +3,7 @@ package io.apogeemq.server;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.console.Console;
 import io.apogeemq.console.ConsoleConfig;
+import io.apogeemq.remoting.transport.EventLoops;
 import java.util.List;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
@@ -57,7 +58,9 @@ public final class ConsoleMain implements ServerProgram {
                         .withTls(
                                 TlsStart.checkedSettings(
                                         start.environment(), start.warnings()::add));
-        Console console = ConsoleOptions.ALONE.start(start, config, nameServers);
+        Console console =
+                ConsoleOptions.ALONE.start(
+                        start, config, nameServers, EventLoops.budgetOfThisProcess());
         try {
             console.wake();
         } catch (ClientConfigException e) {

@@ -1,5 +1,6 @@
 package io.apogeemq.server;
 
+import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.console.Console;
 import io.apogeemq.console.ConsoleConfig;
 import io.apogeemq.http.HttpPortUnavailable;
@@ -63,13 +64,18 @@ record ConsoleOptions(String port, String bind, String hosts, String readOnly) {
     }
 
     /** Starts the console of a server program, which closes it. */
-    Console start(ServerProgram.Start start, ConsoleConfig config, String nameServers) {
+    Console start(
+            ServerProgram.Start start,
+            ConsoleConfig config,
+            String nameServers,
+            MemoryBudget budget) {
         try {
             return start.parts()
                     .add(
                             start.line().hasOption(port)
-                                    ? Console.start(config, nameServers)
-                                    : startAnywhere(config, nameServers, start.warnings()::add));
+                                    ? Console.start(config, nameServers, budget)
+                                    : startAnywhere(
+                                            config, nameServers, budget, start.warnings()::add));
         } catch (HttpPortUnavailable e) {
             throw new HttpPortUnavailable(
                     e, "set --" + port + " and --" + bind + " to a free address of this machine");
@@ -77,11 +83,12 @@ record ConsoleOptions(String port, String bind, String hosts, String readOnly) {
     }
 
     /** Starts a console on its port, or else on any other. */
-    static Console startAnywhere(ConsoleConfig config, String nameServers, Consumer<String> warn) {
+    static Console startAnywhere(
+            ConsoleConfig config, String nameServers, MemoryBudget budget, Consumer<String> warn) {
         try {
-            return Console.start(config, nameServers);
+            return Console.start(config, nameServers, budget);
         } catch (HttpPortUnavailable taken) {
-            Console console = Console.start(config.onPort(0), nameServers);
+            Console console = Console.start(config.onPort(0), nameServers, budget);
             warn.accept("the console " + taken.getMessage() + ", so it is at " + console.url());
             return console;
         }

@@ -159,6 +159,7 @@ public final class QuickstartMain {
                 ConsoleOptions.startAnywhere(
                         ConsoleConfig.onLoopback(consolePort),
                         nameServer,
+                        servers.server.budget(),
                         warning -> err.println("warning: " + warning))) {
             console.wake();
             out.println(ConsoleOptions.line(console));

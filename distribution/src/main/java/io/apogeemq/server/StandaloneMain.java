@@ -104,7 +104,9 @@ public final class StandaloneMain implements ServerProgram {
             String nameServer = server.nameServerAddress();
             console = console.withTls(TlsStart.settings(values));
             lines.add(
-                    ConsoleOptions.line(ConsoleOptions.EMBEDDED.start(start, console, nameServer)));
+                    ConsoleOptions.line(
+                            ConsoleOptions.EMBEDDED.start(
+                                    start, console, nameServer, server.budget())));
         }
         if (!line.hasOption("noGrpc")) { // last, since it prepares itself in the background
             server.startGateway(start.warnings()::add).ifPresent(lines::add);

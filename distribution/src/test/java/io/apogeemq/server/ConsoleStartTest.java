@@ -8,6 +8,7 @@ import io.apogeemq.console.Console;
 import io.apogeemq.console.ConsoleConfig;
 import io.apogeemq.console.Http;
 import io.apogeemq.remoting.server.TestPorts;
+import io.apogeemq.remoting.transport.EventLoops;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -36,6 +37,7 @@ class ConsoleStartTest {
                         ConsoleOptions.startAnywhere(
                                 ConsoleConfig.onLoopback(taken.getLocalPort()),
                                 deadNameServer,
+                                EventLoops.budgetOfThisProcess(),
                                 warnings::add)) {
             var answer = new Http(console.url()).get("/");
 

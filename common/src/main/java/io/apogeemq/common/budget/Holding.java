@@ -11,6 +11,8 @@ public enum Holding {
     WAITING_PULLS("waiting pulls and pops", Memory.HEAP, 1 / 4.0),
     CLIENTS("producers, consumers and their subscriptions", Memory.HEAP, 1 / 4.0),
     GRPC_CALLS("gRPC calls and clients", Memory.HEAP, 1 / 3.0),
+    HTTP("HTTP requests and their answers", Memory.HEAP, 1 / 4.0),
+    SESSIONS("console sessions and their lists", Memory.LASTING, 1 / 4.0),
     LOCKS("queue locks", Memory.LASTING, 1 / 8.0),
     LEASES("popped messages that are not acknowledged", Memory.LASTING, 1 / 4.0),
     TRANSACTIONS("open transactions", Memory.LASTING, 1 / 16.0, 16 << 20),

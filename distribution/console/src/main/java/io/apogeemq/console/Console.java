@@ -3,12 +3,15 @@ package io.apogeemq.console;
 import io.apogeemq.admin.doctor.Doctor;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.budget.Account;
+import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.console.broker.BrokerCensus;
 import io.apogeemq.console.broker.BrokerDirectory;
 import io.apogeemq.console.broker.BrokerPages;
 import io.apogeemq.console.frame.Cached;
 import io.apogeemq.console.frame.Guard;
 import io.apogeemq.console.frame.Policy;
+import io.apogeemq.console.frame.Room;
 import io.apogeemq.console.frame.Site;
 import io.apogeemq.console.group.GroupDirectory;
 import io.apogeemq.console.overview.OverviewPage;
@@ -51,10 +54,11 @@ public final class Console implements AutoCloseable {
     private Entrance entrance; // guarded by this
     private boolean isClosed; // guarded by this
 
-    private Console(ConsoleConfig config, String nameServers) {
+    private Console(ConsoleConfig config, String nameServers, MemoryBudget budget) {
         this.config = config;
         this.nameServers = nameServers;
-        this.loops = new EventLoops("console-io", 1, EventLoops.Transport.AUTO, config.tls());
+        this.loops =
+                new EventLoops("console-io", 1, EventLoops.Transport.AUTO, budget, config.tls());
         this.server =
                 new HttpServer("console", loops, LIMITS, request -> entrance().handle(request));
     }
@@ -66,7 +70,12 @@ public final class Console implements AutoCloseable {
      * @throws HttpPortUnavailable if it can't
      */
     public static Console start(ConsoleConfig config, String nameServers) {
-        var console = new Console(config, nameServers);
+        return start(config, nameServers, EventLoops.budgetOfThisProcess());
+    }
+
+    /** The same beside other servers, whose budget it shares. */
+    public static Console start(ConsoleConfig config, String nameServers, MemoryBudget budget) {
+        var console = new Console(config, nameServers, budget);
         try {
             console.server.start(config.bindAddress(), config.port());
             return console;
@@ -133,6 +142,7 @@ public final class Console implements AutoCloseable {
                             new Guard(policy(), hosts),
                             usersPolicy(),
                             server.port(),
+                            new Room(loops.budget()),
                             this::connect,
                             Console::declare);
         }
@@ -146,10 +156,20 @@ public final class Console implements AutoCloseable {
                 settings -> settings.credentials(visitors).tls(config.tls().client()).ioThreads(1));
     }
 
-    private static void declare(Site all, AdminClient admin, Roster roster) {
-        Cached<GroupDirectory> groups = all.cached(FRESH, () -> GroupDirectory.read(admin, roster));
+    private static void declare(Site all, AdminClient admin, Roster roster, Account payer) {
+        Cached<GroupDirectory> groups =
+                all.cached(
+                        FRESH,
+                        () -> GroupDirectory.read(admin, roster),
+                        it -> it.groups().size(),
+                        payer);
         Cached<BrokerDirectory> brokers = all.cached(FRESH, new BrokerCensus(admin, roster)::take);
-        Cached<TopicDirectory> topics = all.cached(FRESH, () -> TopicDirectory.read(admin, roster));
+        Cached<TopicDirectory> topics =
+                all.cached(
+                        FRESH,
+                        () -> TopicDirectory.read(admin, roster),
+                        it -> it.topics().size(),
+                        payer);
         new OverviewPage(all, new Doctor(admin, roster.fanout()), brokers, topics, groups);
         new SearchPage(all, brokers, topics, groups);
         new TopicListPage(all, topics);

@@ -71,6 +71,11 @@ public record Http(String base, List<String> always) {
         return send(request(path, headers).GET());
     }
 
+    /** As {@code curl -X GET -d} does. */
+    public HttpResponse<String> getWithBody(String path, String body) {
+        return send(request(path).method("GET", HttpRequest.BodyPublishers.ofString(body)));
+    }
+
     /** Posts JSON, or a form if the body does not start with a brace. */
     public HttpResponse<String> post(String path, String body, String... headers) {
         String type =

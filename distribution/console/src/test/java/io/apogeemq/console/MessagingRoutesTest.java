@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.message.Message;
 import io.apogeemq.console.frame.Policy;
+import io.apogeemq.console.frame.Room;
 import io.apogeemq.console.frame.Site;
 import io.apogeemq.console.frame.Visitor;
 import io.apogeemq.console.group.GroupDirectory;
@@ -163,6 +164,7 @@ class MessagingRoutesTest {
             site =
                     new Site(
                             cluster.nameServers(),
+                            new Room(loops.budget()),
                             request -> new Visitor("", policy, false, () -> true));
             site.texts("topic");
             MessagingPages.declare(

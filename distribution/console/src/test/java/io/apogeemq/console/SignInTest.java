@@ -282,6 +282,9 @@ class SignInTest {
             assertTrue(answer.body().length() < 64 << 10);
         }
         assertEquals(413, root.post("/sign%2Din", form).statusCode());
+        for (String page : List.of("/topics", "/api/v1/topics")) {
+            assertEquals(413, root.getWithBody(page, form).statusCode());
+        }
         root.json("/api/v1/topics/" + TOPIC + "/messages?deliverAt=+2h", form);
     }
 

@@ -62,6 +62,7 @@ final class Exchange implements Runnable {
 
     private void answer(Supplier<Response> handler) {
         if (!channel.isActive()) {
+            request.allowance().release();
             return;
         }
         try {
@@ -72,7 +73,8 @@ final class Exchange implements Runnable {
                 sendWhole(response, body.bytes());
             } else if (request.method().equals("HEAD")) {
                 channel.write(headOfStream(response));
-                connection.finish(LastHttpContent.EMPTY_LAST_CONTENT, keepAlive);
+                connection.finish(
+                        LastHttpContent.EMPTY_LAST_CONTENT, keepAlive, request.allowance());
             } else if (!server.tryStream(() -> stream(response))) {
                 throw new HttpError(
                         503,
@@ -86,7 +88,12 @@ final class Exchange implements Runnable {
 
     @SuppressWarnings("FutureReturnValueIgnored") // fails only when the peer has left
     private void await(Response.Later later) {
-        ChannelFutureListener cancel = closed -> later.ready().cancel(false);
+        ChannelFutureListener cancel =
+                closed -> {
+                    if (later.ready().cancel(false)) {
+                        request.allowance().release();
+                    }
+                };
         channel.closeFuture().addListener(cancel);
         later.ready()
                 .thenRun(
@@ -118,7 +125,14 @@ final class Exchange implements Runnable {
                         ? whole(markedAsGzip(response), gzip(body))
                         : whole(response, body);
         HttpUtil.setKeepAlive(whole.headers(), version, keepAlive);
-        connection.finish(whole, keepAlive);
+        Allowance allowance = request.allowance();
+        allowance.release();
+        if (request.method().equals("GET")) {
+            allowance.take(whole.content().readableBytes());
+        } else { // a change has been made, and its sender must hear that
+            allowance.takeAnyway(whole.content().readableBytes());
+        }
+        connection.finish(whole, keepAlive, allowance);
     }
 
     private void sendError(Throwable failure) {
@@ -141,18 +155,21 @@ final class Exchange implements Runnable {
                         server.limits().idleTime());
         try {
             if (response.body() instanceof Response.EventStream events) {
-                events.source().run(new Events(out));
+                events.source().run(new Events(out, request.allowance()));
             } else if (gzip) {
                 writeCompressed(((Response.Streamed) response.body()).writer(), out);
             } else {
                 ((Response.Streamed) response.body()).writer().writeTo(out);
             }
             out.flush();
-            connection.finish(LastHttpContent.EMPTY_LAST_CONTENT, keepAlive);
+            connection.finish(LastHttpContent.EMPTY_LAST_CONTENT, keepAlive, request.allowance());
         } catch (Throwable t) { // the boundary of a stream thread
             if (!out.abandon()) {
                 sendError(t);
-            } else if (channel.isActive()) {
+                return;
+            }
+            request.allowance().release();
+            if (channel.isActive()) {
                 log.warn("an HTTP stream was cut short path={}", request.path(), t);
                 channel.close();
             }

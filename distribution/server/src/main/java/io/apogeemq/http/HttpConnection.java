@@ -1,8 +1,8 @@
 package io.apogeemq.http;
 
 import io.apogeemq.remoting.tls.TlsStarted;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
@@ -17,10 +17,11 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.ReferenceCountUtil;
-import java.io.ByteArrayOutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Collects the requests of one connection within the limits, and has them answered one at a time.
  *
- * <p>Threads: confined to the connection's io thread, except {@link #finish}.
+ * <p>Threads: confined to the connection's io thread, except {@link #finish} and what its server asks.
  */
 final class HttpConnection extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(HttpConnection.class);
@@ -41,15 +42,21 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     /** Closing while the peer still sends would reset the connection before it reads our answer. */
     private static final Duration LINGER = Duration.ofSeconds(2);
 
+    private static final int MAX_EARLY_PARTS = 256;
+
     private final HttpServer server;
     private final Channel channel;
+    private final InetSocketAddress peer;
 
-    /** Parts of requests that came before their turn; at most those of one read. */
+    /** Parts of requests that came before their turn. */
     private final Queue<HttpObject> early = new ArrayDeque<>();
 
     private HttpRequest head;
-    private ByteArrayOutputStream body;
-    private int reservedBytes;
+    private byte[] body;
+    private int bodyBytes;
+    private Allowance allowance; // of the request that is arriving; null if none is
+    private boolean hasDropped; // parts that found no room in early
+    private volatile long idleSinceNanos = System.nanoTime();
     private boolean answering;
     private boolean refused;
     private Future<?> deadline;
@@ -57,22 +64,44 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private HttpConnection(HttpServer server, Channel channel) {
         this.server = server;
         this.channel = channel;
+        this.peer = (InetSocketAddress) channel.remoteAddress();
     }
 
     /** Makes a new channel speak HTTP. The first call loads the codec. */
-    static void attach(HttpServer server, Channel channel) {
+    static HttpConnection attach(HttpServer server, Channel channel) {
         var decoding =
                 new HttpDecoderConfig()
                         .setMaxInitialLineLength(HttpLimits.MAX_REQUEST_LINE_BYTES)
-                        .setMaxHeaderSize(HttpLimits.MAX_HEADER_BYTES);
+                        .setMaxHeaderSize(HttpLimits.MAX_HEADER_BYTES)
+                        .setHeadersFactory(FewHeaders.FACTORY)
+                        .setTrailersFactory(FewHeaders.FACTORY);
         var connection = new HttpConnection(server, channel);
         channel.pipeline().addLast(new HttpServerCodec(decoding), connection);
         connection.closeAfter(server.limits().idleTime());
+        return connection;
+    }
+
+    InetAddress peer() {
+        return peer.getAddress();
+    }
+
+    /** When it began to wait for its peer; the highest value while it waits for us. */
+    long idleSinceNanos() {
+        return idleSinceNanos;
+    }
+
+    ChannelFuture close() {
+        return channel.close();
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object part) {
-        if (part instanceof HttpObject http && !refused) {
+        hasDropped |=
+                early.size() == MAX_EARLY_PARTS
+                        || (part instanceof HttpRequest
+                                && early.stream().filter(HttpRequest.class::isInstance).count()
+                                        == HttpLimits.MAX_PIPELINED);
+        if (part instanceof HttpObject http && !refused && !hasDropped) {
             early.add(http);
             readOn();
         } else {
@@ -95,16 +124,17 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Sends the last part of an answer, and then takes the next request. Any thread. */
-    void finish(HttpObject last, boolean keepAlive) {
-        channel.eventLoop().execute(() -> writeLast(last, keepAlive));
+    void finish(HttpObject last, boolean keepAlive, Allowance ofAnswer) {
+        channel.eventLoop().execute(() -> writeLast(last, keepAlive, ofAnswer));
     }
 
-    private void writeLast(HttpObject last, boolean keepAlive) {
-        releaseBody();
+    private void writeLast(HttpObject last, boolean keepAlive, Allowance ofAnswer) {
+        idleSinceNanos = System.nanoTime();
         closeAfter(server.limits().idleTime());
         channel.writeAndFlush(last)
                 .addListener(
                         written -> {
+                            ofAnswer.release();
                             if (written.isSuccess() && keepAlive) {
                                 answering = false;
                                 readOn();
@@ -125,8 +155,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 ReferenceCountUtil.release(part);
             }
         }
+        if (hasDropped && !answering && !refused) {
+            channel.close();
+        }
         // Reading goes on during an answer, as that is how a stream learns that its peer has left.
-        channel.config().setAutoRead(refused || early.isEmpty());
+        channel.config().setAutoRead(refused || (early.isEmpty() && !hasDropped));
     }
 
     private void take(HttpObject part) {
@@ -138,12 +171,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
         if (part instanceof HttpContent content) {
             int bytes = content.content().readableBytes();
-            checkSize((long) reservedBytes + bytes);
-            if (!server.reserveBodyBytes(bytes)) {
-                throw new HttpError(503, "too many large requests at once; try again");
-            }
-            reservedBytes += bytes;
-            body.writeBytes(ByteBufUtil.getBytes(content.content()));
+            makeRoom((long) bodyBytes + bytes);
+            content.content().readBytes(body, bodyBytes, bytes);
+            bodyBytes += bytes;
         }
         if (part instanceof LastHttpContent) {
             handOver();
@@ -156,7 +186,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                     414, "a URL can have " + HttpLimits.MAX_REQUEST_LINE_BYTES + " bytes");
         }
         if (cause instanceof TooLongHttpHeaderException) {
-            return new HttpError(431, "headers can have " + HttpLimits.MAX_HEADER_BYTES + " bytes");
+            return new HttpError(
+                    431,
+                    "a request can have "
+                            + HttpLimits.MAX_HEADERS
+                            + " headers of "
+                            + HttpLimits.MAX_HEADER_BYTES
+                            + " bytes in all");
         }
         return new HttpError(400, "this port speaks HTTP/1.1, and the request is not valid");
     }
@@ -166,18 +202,25 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             throw new HttpError(400, "the path of a request must start with '/'");
         }
         server.checkTls(channel, request.uri());
-        checkSize(HttpUtil.getContentLength(request, 0L));
+        allowance = new Allowance(server.budget(), peer());
+        body = new byte[0];
+        bodyBytes = 0;
+        makeRoom(HttpUtil.getContentLength(request, 0L));
         if (HttpUtil.is100ContinueExpected(request)) {
             channel.writeAndFlush(Exchange.whole(Response.empty(100), new byte[0]));
         }
         head = request;
-        body = new ByteArrayOutputStream();
     }
 
-    private void checkSize(long bodyBytes) {
+    private void makeRoom(long neededBytes) {
         int limit = server.limits().maxBodyBytes();
-        if (bodyBytes > limit) {
+        if (neededBytes > limit) {
             throw new HttpError(413, "the body of a request can have " + limit + " bytes");
+        }
+        if (neededBytes > body.length) {
+            int size = (int) Math.min(limit, Math.max(neededBytes, 2L * body.length));
+            allowance.take(size - body.length);
+            body = Arrays.copyOf(body, size);
         }
     }
 
@@ -194,9 +237,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                         head.method().name(),
                         head.uri(),
                         headers,
-                        body.toByteArray(),
-                        (InetSocketAddress) channel.remoteAddress(),
+                        bodyBytes == body.length ? body : Arrays.copyOf(body, bodyBytes),
+                        peer,
                         TlsStarted.isOn(channel),
+                        allowance,
                         Map.of());
         body = null;
         var exchange =
@@ -210,7 +254,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (!server.tryHandle(exchange)) {
             throw HttpServer.tooManyWaiting();
         }
+        allowance = null; // the exchange keeps the body, also if the peer leaves
         answering = true;
+        idleSinceNanos = Long.MAX_VALUE;
         deadline.cancel(false);
     }
 
@@ -227,8 +273,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void releaseBody() {
-        server.releaseBodyBytes(reservedBytes);
-        reservedBytes = 0;
+        if (allowance != null) {
+            allowance.release();
+            allowance = null;
+        }
         body = null;
     }
 

@@ -1,5 +1,8 @@
 package io.apogeemq.http;
 
+import io.apogeemq.common.budget.Charge;
+import io.apogeemq.common.budget.Holding;
+import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.remoting.tls.TlsMode;
 import io.apogeemq.remoting.tls.TlsServer;
@@ -10,11 +13,15 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
 
 /**
  * Listens on one port, and gives every request to one handler. Until the first connection it starts
@@ -24,18 +31,14 @@ import java.util.concurrent.Semaphore;
  * <p>Threads: started and closed by one thread. Close it before its {@link EventLoops}.
  */
 public final class HttpServer implements AutoCloseable {
-    private static final int BODIES_IN_MEMORY = 4;
-
     private final EventLoops loops;
     private final HttpLimits limits;
     private final Handler handler;
     private final Set<String> probes;
     private final BoundedExecutor handlers;
     private final BoundedExecutor streams;
-    private final Semaphore freeConnections;
     private final Semaphore freeStreams;
-    private final Semaphore freeBodyBytes;
-    private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
+    private final Set<HttpConnection> connections = ConcurrentHashMap.newKeySet();
     private volatile Channel listening;
     private volatile InetSocketAddress bound;
     private volatile boolean closed;
@@ -57,10 +60,7 @@ public final class HttpServer implements AutoCloseable {
         this.handlers = new BoundedExecutor(name, limits.handlerThreads(), limits.maxConnections());
         this.streams =
                 new BoundedExecutor(name + "-stream", limits.maxStreams(), limits.maxStreams());
-        this.freeConnections = new Semaphore(limits.maxConnections());
         this.freeStreams = new Semaphore(limits.maxStreams());
-        this.freeBodyBytes =
-                new Semaphore(Math.multiplyExact(BODIES_IN_MEMORY, limits.maxBodyBytes()));
     }
 
     /**
@@ -115,7 +115,7 @@ public final class HttpServer implements AutoCloseable {
         if (listening != null) {
             listening.close().awaitUninterruptibly();
         }
-        for (Channel connection : List.copyOf(connections)) {
+        for (HttpConnection connection : List.copyOf(connections)) {
             connection.close().awaitUninterruptibly();
         }
         handlers.close();
@@ -123,23 +123,41 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private void admit(Channel channel) {
-        if (!freeConnections.tryAcquire()) {
-            channel.close();
-            return;
-        }
-        connections.add(channel);
+        HttpConnection connection = HttpConnection.attach(this, channel);
+        loops.tls().addTo(channel, TlsServer.Protocol.HTTP);
+        Charge charge =
+                budget().ofAddress(connection.peer())
+                        .chargeAnyway(Holding.CONNECTIONS, HttpLimits.CONNECTION_BYTES);
+        makeRoomFor(connection);
         channel.closeFuture()
                 .addListener(
                         ended -> {
-                            connections.remove(channel);
-                            freeConnections.release();
+                            connections.remove(connection);
+                            charge.release();
                         });
         if (closed) {
             channel.close();
-        } else {
-            HttpConnection.attach(this, channel);
-            loops.tls().addTo(channel, TlsServer.Protocol.HTTP);
         }
+    }
+
+    /** If a full port refused newcomers, idle connections would shut out probes and visitors. */
+    private synchronized void makeRoomFor(HttpConnection newcomer) {
+        List<HttpConnection> open = List.copyOf(connections);
+        if (open.size() >= limits.maxConnections()) {
+            Map<InetAddress, Long> counts =
+                    open.stream()
+                            .collect(
+                                    Collectors.groupingBy(
+                                            HttpConnection::peer, Collectors.counting()));
+            HttpConnection ending =
+                    Collections.min(
+                            open,
+                            Comparator.comparingLong((HttpConnection it) -> -counts.get(it.peer()))
+                                    .thenComparingLong(HttpConnection::idleSinceNanos));
+            connections.remove(ending);
+            ending.close();
+        }
+        connections.add(newcomer);
     }
 
     /** Refuses a request that lacks what TLS requires. */
@@ -178,11 +196,7 @@ public final class HttpServer implements AutoCloseable {
                         });
     }
 
-    boolean reserveBodyBytes(int bytes) {
-        return freeBodyBytes.tryAcquire(bytes);
-    }
-
-    void releaseBodyBytes(int bytes) {
-        freeBodyBytes.release(bytes);
+    MemoryBudget budget() {
+        return loops.budget();
     }
 }

@@ -17,6 +17,7 @@ public final class Request {
     private final byte[] body;
     private final InetSocketAddress peer;
     private final boolean isSecure;
+    private final Allowance allowance;
     private final Map<String, String> pathParameters;
 
     /** The names of the headers are in lower case. */
@@ -27,6 +28,7 @@ public final class Request {
             byte[] body,
             InetSocketAddress peer,
             boolean isSecure,
+            Allowance allowance,
             Map<String, String> pathParameters) {
         this.method = method;
         this.target = target;
@@ -34,6 +36,7 @@ public final class Request {
         this.body = body;
         this.peer = peer;
         this.isSecure = isSecure;
+        this.allowance = allowance;
         this.pathParameters = pathParameters;
     }
 
@@ -103,6 +106,11 @@ public final class Request {
         return isSecure;
     }
 
+    /** What this request may keep in memory. */
+    public Allowance allowance() {
+        return allowance;
+    }
+
     /** The decoded parts between the slashes of the path. */
     List<String> segments() {
         List<String> segments = new ArrayList<>();
@@ -129,6 +137,7 @@ public final class Request {
     }
 
     Request withPathParameters(Map<String, String> parameters) {
-        return new Request(method, target, headers, body, peer, isSecure, Map.copyOf(parameters));
+        return new Request(
+                method, target, headers, body, peer, isSecure, allowance, Map.copyOf(parameters));
     }
 }

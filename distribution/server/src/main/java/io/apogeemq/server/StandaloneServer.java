@@ -4,6 +4,7 @@ import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.MetricsKeys;
+import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigValues;
@@ -172,6 +173,11 @@ public final class StandaloneServer implements AutoCloseable {
                         String.join(";", all),
                         BrokerConfigKeys.EMBEDDED_NAMESRV_ADDR.name(),
                         all.get(0)));
+    }
+
+    /** For other servers of this process. */
+    public MemoryBudget budget() {
+        return loops.budget();
     }
 
     /** The NameServer's address for clients on this machine. */

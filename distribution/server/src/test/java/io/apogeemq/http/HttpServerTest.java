@@ -16,6 +16,8 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -76,6 +78,32 @@ class HttpServerTest {
                                 + "x".repeat(1024)));
         assertStatus(414, firstLine("GET /" + "x".repeat(9000) + END));
         assertStatus(431, firstLine("GET / HTTP/1.1\r\nA: " + "x".repeat(17_000) + "\r\n\r\n"));
+    }
+
+    @Test
+    void limitsTheNumberOfHeadersAndOfPipelinedRequests() throws IOException {
+        start(PATIENCE);
+
+        assertStatus(431, firstLine("GET / HTTP/1.1\r\n" + "a:\r\n".repeat(101) + "\r\n"));
+        String answers = talk("GET /echo/a HTTP/1.1\r\n\r\n".repeat(100) + "GET /echo/b" + END);
+        assertTrue(answers.endsWith("\r\n\r\na"), answers);
+    }
+
+    @Test
+    void idleConnectionsGiveWayToANewOne() throws IOException {
+        start(PATIENCE);
+        List<Socket> idle = new ArrayList<>();
+        for (int i = 0; i < 64; i++) {
+            idle.add(send("GET /echo/a HTTP/1.1\r\n\r\n"));
+            readUntil(idle.get(i), "\r\n\r\na");
+        }
+
+        assertStatus(200, talk("GET /echo/a" + END));
+
+        assertEquals(-1, idle.get(0).getInputStream().read());
+        for (Socket socket : idle) {
+            socket.close();
+        }
     }
 
     @Test

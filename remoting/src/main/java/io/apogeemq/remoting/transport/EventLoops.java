@@ -70,7 +70,7 @@ public final class EventLoops implements AutoCloseable {
 
     /** The same, for servers with these settings of TLS. */
     public EventLoops(String threadName, int threads, Transport wanted, TlsSettings tls) {
-        this(threadName, threads, wanted, ofThisProcess(), tls);
+        this(threadName, threads, wanted, budgetOfThisProcess(), tls);
     }
 
     /** The same, for servers whose peers share this budget. */
@@ -78,7 +78,8 @@ public final class EventLoops implements AutoCloseable {
         this(threadName, threads, wanted, budget, TlsSettings.DEFAULT);
     }
 
-    private EventLoops(
+    /** The same with both. */
+    public EventLoops(
             String threadName,
             int threads,
             Transport wanted,
@@ -113,7 +114,8 @@ public final class EventLoops implements AutoCloseable {
                 transport);
     }
 
-    private static MemoryBudget ofThisProcess() {
+    /** A new budget that has all the memory of this process. */
+    public static MemoryBudget budgetOfThisProcess() {
         return new MemoryBudget(
                 Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory());
     }

@@ -30,6 +30,7 @@ import java.util.OptionalLong;
  */
 public final class Inputs {
     private static final int MAX_QUOTE = 64;
+    private static final int MAX_LINES = 8192; // more than a message has room for
 
     private final Request request;
     private final Map<String, List<String>> texts = new HashMap<>();
@@ -191,13 +192,18 @@ public final class Inputs {
             return members.get(name).asObject().toTexts();
         }
         Map<String, String> map = new LinkedHashMap<>();
+        int count = 0;
         String lines = String.join("\n", texts.getOrDefault(name, List.of()));
-        for (String line : lines.lines().filter(it -> !it.isBlank()).toList()) {
+        for (String line :
+                lines.lines().filter(it -> !it.isBlank()).limit(MAX_LINES + 1).toList()) {
             int sign = line.indexOf('=');
             if (sign < 1) {
                 throw wrong(name, line, "name=value");
             }
             map.put(line.substring(0, sign).strip(), line.substring(sign + 1));
+            if (++count > MAX_LINES) {
+                throw new HttpError(400, "'" + name + "' can have " + MAX_LINES + " lines");
+            }
         }
         return Collections.unmodifiableMap(map);
     }

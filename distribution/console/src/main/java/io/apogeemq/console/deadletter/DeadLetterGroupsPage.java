@@ -57,6 +57,7 @@ public final class DeadLetterGroupsPage {
         this.finder = finder;
         this.directory = directory;
         site.view("/dlq", Query.class, Listing.class, this::list)
+                .readingMessages()
                 .page("deadletter/groups.jte")
                 .api("List the groups with dead letters, and find a dead letter by id in all");
     }

@@ -76,6 +76,7 @@ public final class DeadLetterPages {
         this.redrivePages = new RedrivePages(site, admin, roster, finder);
         new Exports(site, admin, roster);
         site.view("/dlq/{group}", Query.class, Listing.class, this::list)
+                .readingMessages()
                 .page("deadletter/letters.jte")
                 .api("Search the dead letters of a group, the latest first");
     }

@@ -111,6 +111,7 @@ final class Exports {
     private DeadLetterFilter filter(Call call, Query query) {
         call.policy().requireContent();
         roster.all().wholeUnless(query.partial());
+        call.reserveExport();
         return query.selection().filter(call, Set.of());
     }
 }

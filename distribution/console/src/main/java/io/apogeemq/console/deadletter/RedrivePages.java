@@ -89,6 +89,7 @@ public final class RedrivePages {
         site.view("/dlq/{group}/redrives", Name.class, Redrives.class, (call, in) -> of(in.group()))
                 .api("Show the progress of the latest redrives of a group");
         site.action("/dlq/{group}/redrives", Order.class, Redrives.class, this::start)
+                .readingMessages()
                 .form((in, out) -> back(in.selection().group(), out, "dlq.started"))
                 .api("Start to send dead letters again");
         site.action("/dlq/{group}/redrives/stop", Name.class, Redrives.class, this::stop)

@@ -2,18 +2,22 @@ package io.apogeemq.console.frame;
 
 import gg.jte.TemplateEngine;
 import gg.jte.output.StringOutput;
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.http.Request;
 import io.apogeemq.http.Response;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** One request to a view or an action. Threads: one at a time. */
 public final class Call {
     private final TemplateEngine templates;
+    private final Room room;
     private final Request request;
     private final Ui ui;
 
-    Call(TemplateEngine templates, Request request, Ui ui) {
+    Call(TemplateEngine templates, Room room, Request request, Ui ui) {
+        this.room = room;
         this.templates = templates;
         this.request = request;
         this.ui = ui;
@@ -33,6 +37,16 @@ public final class Call {
 
     public Visitor visitor() {
         return ui.visitor();
+    }
+
+    /** For a stream: waits for {@link Room} to read whole messages. The work must not write to the peer. */
+    public <T> T readingMessages(Supplier<T> work) {
+        return room.with(Room.MESSAGES_BYTES, request, work);
+    }
+
+    /** For a download that holds whole messages while its peer reads. There is room for two, of two users. */
+    public void reserveExport() {
+        request.allowance().take(room.budget().limit(Holding.HTTP) * 2 / 5);
     }
 
     /** Renders a template that takes {@code ui} and {@code view}. */

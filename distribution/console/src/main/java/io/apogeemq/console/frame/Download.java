@@ -11,10 +11,14 @@ public final class Download {
 
     /** A file; what is unusual in its name becomes '_'. */
     public static Response of(String fileName, String mediaType, Response.BodyWriter writer) {
+        return of(fileName, Response.streamed(mediaType, writer));
+    }
+
+    /** The same for any answer. */
+    public static Response of(String fileName, Response content) {
         String plain = fileName.replaceAll("[^A-Za-z0-9._-]", "_");
         String name = plain.substring(Math.max(0, plain.length() - MAX_NAME_LENGTH));
-        return Response.streamed(mediaType, writer)
-                .withHeader("Content-Disposition", "attachment; filename=\"" + name + "\"");
+        return content.withHeader("Content-Disposition", "attachment; filename=\"" + name + "\"");
     }
 
     /** A table for spreadsheets. */

@@ -23,6 +23,7 @@ public final class Endpoint<I, O> {
     private final Class<I> input;
     private final Class<O> output;
     private final BiFunction<Call, I, O> work;
+    private boolean readsMessages;
 
     Endpoint(
             Site site,
@@ -39,6 +40,12 @@ public final class Endpoint<I, O> {
         this.work = work;
     }
 
+    /** The routes that are added from now on wait for {@link Room} to read whole messages. */
+    public Endpoint<I, O> readingMessages() {
+        readsMessages = true;
+        return this;
+    }
+
     /** As HTML, by a template that can take {@code ui}, {@code view} and {@code input}. */
     public Endpoint<I, O> page(String template) {
         return page(template, (given, view) -> Optional.empty());
@@ -49,6 +56,7 @@ public final class Endpoint<I, O> {
         site.route(
                 method,
                 path,
+                readsMessages,
                 call -> {
                     I given = Inputs.read(input, call.request(), false);
                     O view = work.apply(call, given);
@@ -64,6 +72,7 @@ public final class Endpoint<I, O> {
         site.route(
                 method,
                 path,
+                readsMessages,
                 call -> {
                     I given = Inputs.read(input, call.request(), false);
                     String url = next.apply(given, work.apply(call, given)).url();
@@ -85,6 +94,7 @@ public final class Endpoint<I, O> {
         site.route(
                 method,
                 OpenApi.PREFIX + apiPath,
+                readsMessages,
                 call -> {
                     O answer = work.apply(call, Inputs.read(input, call.request(), true));
                     return Response.bytes(200, JSON, RecordJson.of(answer).toJson());

@@ -3,6 +3,8 @@ package io.apogeemq.console.frame;
 import gg.jte.ContentType;
 import gg.jte.TemplateEngine;
 import io.apogeemq.admin.output.IndentedJson;
+import io.apogeemq.common.budget.Account;
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.console.api.Inputs;
 import io.apogeemq.console.api.NoInput;
@@ -21,9 +23,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,11 +47,15 @@ public final class Site implements Handler, AutoCloseable {
     /** Holds a sign-in with the longest name, password and URL, with every byte escaped. */
     private static final int MAX_SMALL_BODY_BYTES = 64 << 10;
 
+    private static final int PARSED_BYTES_OF_A_BYTE = 12;
+
     private static final Logger log = LoggerFactory.getLogger(Site.class);
     private static final int REFRESH_THREADS = 4;
+    private static final int ROW_BYTES = 256;
 
     private final Function<Request, Visitor> visitors;
     private final String nameServers;
+    private final Room room;
     private final Routes routes = new Routes();
     private final List<Operation> operations = new ArrayList<>();
     private final Texts texts = new Texts();
@@ -64,7 +72,8 @@ public final class Site implements Handler, AutoCloseable {
                     "io.apogeemq.console.templates");
 
     /** A site with nothing but the frame's own files. */
-    public Site(String nameServers, Function<Request, Visitor> visitors) {
+    public Site(String nameServers, Room room, Function<Request, Visitor> visitors) {
+        this.room = room;
         this.visitors = visitors;
         this.nameServers = nameServers;
         texts("frame");
@@ -153,6 +162,7 @@ public final class Site implements Handler, AutoCloseable {
         route(
                 "GET",
                 OpenApi.PREFIX + path,
+                false,
                 call ->
                         open.apply(call, Inputs.read(input, call.request(), true))
                                 .withStreamErrors(failure -> Problem.of(failure).toError()));
@@ -163,6 +173,27 @@ public final class Site implements Handler, AutoCloseable {
         var cached = new Cached<>(maxAge, read, refreshes);
         caches.add(cached);
         return cached;
+    }
+
+    /** The same for a list that grows with the cluster. Its payer is refused one that it has no room for. */
+    public <T> Cached<T> cached(
+            Duration maxAge, Supplier<T> read, ToIntFunction<T> rows, Account payer) {
+        var paid = new AtomicLong(); // negative once the site is closed
+        onClose(() -> payer.giveBack(Holding.SESSIONS, Math.max(0, paid.getAndSet(-1))));
+        return cached(
+                maxAge,
+                () -> {
+                    T list = read.get();
+                    long bytes = (long) rows.applyAsInt(list) * ROW_BYTES;
+                    long before = paid.get();
+                    if (before >= 0 && bytes > before) {
+                        payer.requireRoom(Holding.SESSIONS, bytes - before);
+                    }
+                    if (before >= 0 && paid.compareAndSet(before, bytes)) {
+                        payer.add(Holding.SESSIONS, bytes - before);
+                    }
+                    return list;
+                });
     }
 
     /** Runs this when the console closes, in the reverse order of the calls. */
@@ -197,7 +228,8 @@ public final class Site implements Handler, AutoCloseable {
         refreshes.close();
     }
 
-    void route(String method, String pattern, Function<Call, Response> answer) {
+    void route(
+            String method, String pattern, boolean readsMessages, Function<Call, Response> answer) {
         routes.add(
                 method,
                 pattern,
@@ -208,7 +240,13 @@ public final class Site implements Handler, AutoCloseable {
                     } else {
                         call.policy().requireChange();
                     }
-                    return answer.apply(call);
+                    long bodyBytes = request.body().length;
+                    long bytes =
+                            (bodyBytes > MAX_SMALL_BODY_BYTES
+                                            ? bodyBytes * PARSED_BYTES_OF_A_BYTE
+                                            : 0)
+                                    + (readsMessages ? Room.MESSAGES_BYTES : 0);
+                    return room.with(bytes, request, () -> answer.apply(call));
                 });
     }
 
@@ -252,6 +290,6 @@ public final class Site implements Handler, AutoCloseable {
                         visitors.apply(request),
                         Link.of(request),
                         doneKey);
-        return new Call(templates, request, ui);
+        return new Call(templates, room, request, ui);
     }
 }

@@ -8,6 +8,7 @@ final class Budget {
     private static final int MAX_MESSAGES = 20_000;
     private static final long MAX_BYTES = 64 << 20;
     private static final Duration MAX_TIME = Duration.ofSeconds(5);
+    private static final int USUAL_PROPERTIES_BYTES = 2048;
 
     private final long endNanos;
     private long messages;
@@ -26,6 +27,12 @@ final class Budget {
     void spend(MessageExt read) {
         messages--;
         bytes -= read.storedBytes();
+    }
+
+    /** A row keeps the properties, and a page shows the keys. So those beyond the usual size count many times. */
+    void spendOnRow(MessageExt shown) {
+        int ofProperties = shown.storedBytes() - shown.body().length;
+        bytes -= 128L * Math.max(0, ofProperties - USUAL_PROPERTIES_BYTES);
     }
 
     boolean isSpent() {

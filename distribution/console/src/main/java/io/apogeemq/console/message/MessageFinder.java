@@ -95,7 +95,9 @@ public final class MessageFinder {
                             rows, scanned, last.map(Position::text), List.copyOf(problems));
                 }
                 budget.spend(located.message());
-                search.row(located).ifPresent(rows::add);
+                Optional<MessageRow> row = search.row(located);
+                row.ifPresent(rows::add);
+                row.ifPresent(it -> budget.spendOnRow(located.message()));
                 last = Optional.of(position);
                 scanned++;
             }

@@ -56,6 +56,7 @@ public final class MessagePages {
         this.roster = roster;
         this.finder = finder;
         site.view("/messages/{id}", Query.class, MessageView.class, this::show)
+                .readingMessages()
                 .page("message/show.jte")
                 .api("Show a message with its trace and its state in each group");
         site.stream(
@@ -100,13 +101,15 @@ public final class MessagePages {
 
     private Response download(Call call, Address address) {
         call.policy().requireContent();
-        MessageExt message = find(call, address).message();
-        BodyView body = BodyView.of(message);
-        String ending = body.problem().isEmpty() ? ".bin" : ".compressed";
-        return Download.of(
-                message.msgId() + ending,
-                "application/octet-stream",
-                out -> out.write(body.bytes()));
+        return call.readingMessages(
+                () -> {
+                    MessageExt message = find(call, address).message();
+                    BodyView body = BodyView.of(message);
+                    String ending = body.problem().isEmpty() ? ".bin" : ".compressed";
+                    return Download.of(
+                            message.msgId() + ending,
+                            Response.bytes(200, "application/octet-stream", body.bytes()));
+                });
     }
 
     private LocatedMessage find(Call call, Address address) {

@@ -61,10 +61,13 @@ public final class SearchPages {
     public SearchPages(Site site, MessageFinder finder) {
         this.finder = finder;
         site.view("/topics/{topic}/messages", Query.class, Listing.class, this::listing)
+                .readingMessages()
                 .page("message/search.jte");
         site.view("/topics/{topic}/messages", Query.class, Found.class, this::search)
+                .readingMessages()
                 .api("Search the messages of a topic, newest first");
         site.view("/messages", IdQuery.class, Matches.class, this::matches)
+                .readingMessages()
                 .page("message/find.jte")
                 .api("Find the copies of a message by its id");
     }

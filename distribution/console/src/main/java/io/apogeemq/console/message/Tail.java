@@ -7,6 +7,7 @@ import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.console.roster.Roster;
+import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.protocol.topic.TopicOffset;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
@@ -73,24 +75,30 @@ final class Tail {
 
     /** Never fails: a broker may return, and a topic may be created again. */
     Round next() {
-        rows.clear();
+        return next(Runnable::run);
+    }
+
+    /** @param withRoom runs the reading of messages, if there are any */
+    Round next(Executor withRoom) {
         skipped = 0;
         List<String> problems = new ArrayList<>();
         try {
             TopicReader reader = admin.reader(topic); // with the present masters and queues
             QueueRanges ranges = QueueRanges.of(roster.of(topic), topic, reader);
             problems.addAll(ranges.problems());
-            read(reader, ranges.byQueue());
-        } catch (MqException e) {
+            read(reader, ranges.byQueue(), withRoom);
+        } catch (MqException | HttpError e) {
             problems.add(e.getMessage());
         }
         rows.sort(Comparator.comparingLong(MessageRow::storeTimestamp));
         int surplus = Math.max(0, rows.size() - maxShown);
-        return new Round(
-                List.copyOf(rows.subList(surplus, rows.size())), skipped + surplus, problems);
+        List<MessageRow> shown = List.copyOf(rows.subList(surplus, rows.size()));
+        rows.clear();
+        return new Round(shown, skipped + surplus, problems);
     }
 
-    private void read(TopicReader reader, Map<MessageQueue, TopicOffset> ranges) {
+    private void read(
+            TopicReader reader, Map<MessageQueue, TopicOffset> ranges, Executor withRoom) {
         List<MessageQueue> grown = new ArrayList<>();
         ranges.forEach(
                 (queue, range) -> {
@@ -103,6 +111,13 @@ final class Tail {
                     }
                 });
         Collections.shuffle(grown); // so that a spent budget does not always hit the same ones
+        if (!grown.isEmpty()) {
+            withRoom.execute(() -> read(reader, ranges, grown));
+        }
+    }
+
+    private void read(
+            TopicReader reader, Map<MessageQueue, TopicOffset> ranges, List<MessageQueue> grown) {
         var budget = new Budget(MAX_READ, MAX_READ_BYTES, INTERVAL.multipliedBy(4));
         for (MessageQueue queue : grown) {
             read(
@@ -134,6 +149,7 @@ final class Tail {
                         if (filter.test(message)) {
                             var located = new LocatedMessage(queue.brokerName(), message);
                             rows.add(MessageRow.of(located, withContent));
+                            budget.spendOnRow(message);
                         }
                         return !budget.isSpent();
                     });

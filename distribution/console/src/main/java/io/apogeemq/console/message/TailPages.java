@@ -91,7 +91,14 @@ public final class TailPages {
                     List<String> problems = List.of();
                     while (events.pause(Tail.INTERVAL)
                             && call.visitor().isPresent().getAsBoolean()) {
-                        Tail.Round round = tail.next();
+                        Tail.Round round =
+                                tail.next(
+                                        reading ->
+                                                call.readingMessages(
+                                                        () -> {
+                                                            reading.run();
+                                                            return true;
+                                                        }));
                         if (round.hasArrivals() || !round.problems().equals(problems)) {
                             if (query.html()) {
                                 events.send(

@@ -134,7 +134,9 @@ final class TopicScan {
                 bound = position;
             }
             if (search.covers(position)) {
-                unread.addLast(new Seen(position, search.row(located)));
+                Optional<MessageRow> row = search.row(located);
+                row.ifPresent(it -> budget.spendOnRow(located.message()));
+                unread.addLast(new Seen(position, row));
             }
         }
 

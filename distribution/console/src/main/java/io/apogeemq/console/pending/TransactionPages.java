@@ -49,6 +49,7 @@ public final class TransactionPages {
                 .page("pending/transactions.jte")
                 .api("List transactions that are neither committed nor rolled back");
         site.view("/transactions/given-up", GivenUpQuery.class, Found.class, this::givenUp)
+                .readingMessages()
                 .page("pending/givenUp.jte")
                 .api("List transactions that brokers gave up after their last check");
         site.action("/transactions/resume", Resume.class, Resume.class, this::resume)

@@ -6,6 +6,8 @@ import io.apogeemq.common.access.Credentials;
 import io.apogeemq.console.frame.Site;
 import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
+import io.apogeemq.http.Request;
+import io.apogeemq.http.Response;
 import java.util.function.Function;
 
 /**
@@ -54,6 +56,13 @@ final class Desk implements AutoCloseable {
             standing = now;
         }
         return now;
+    }
+
+    Response handle(Request request) {
+        if (credentials.isPresent()) {
+            request.allowance().moveTo(credentials.accessKey());
+        }
+        return site().handle(request);
     }
 
     synchronized Site site() {

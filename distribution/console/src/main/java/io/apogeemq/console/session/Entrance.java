@@ -4,10 +4,13 @@ import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.IpAddress;
+import io.apogeemq.common.budget.Account;
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.console.frame.Guard;
 import io.apogeemq.console.frame.Link;
 import io.apogeemq.console.frame.Policy;
+import io.apogeemq.console.frame.Room;
 import io.apogeemq.console.frame.Site;
 import io.apogeemq.console.frame.Visitor;
 import io.apogeemq.console.roster.Roster;
@@ -46,15 +49,19 @@ public final class Entrance implements Handler, AutoCloseable {
 
     private static final int LANES_PER_ADDRESS = 8;
 
+    /** Texts, files, charts and connections. The number of users is limited, so none is refused. */
+    private static final int SITE_BYTES = 1 << 20;
+
     /** Declares all pages on a site, which act through this client. */
     public interface Features {
-        void declare(Site site, AdminClient admin, Roster roster);
+        void declare(Site site, AdminClient admin, Roster roster, Account payer);
     }
 
     private final Guard guard;
     private final Policy usersPolicy;
     private final Function<Credentials, AdminClient> connect;
     private final Features features;
+    private final Room room;
     private final SessionCookie cookie;
     private final Fanout fanout = new Fanout();
     private final Sessions<Desk> sessions = new Sessions<>(Clock.SYSTEM);
@@ -77,15 +84,18 @@ public final class Entrance implements Handler, AutoCloseable {
             Guard guard,
             Policy usersPolicy,
             int port,
+            Room room,
             Function<Credentials, AdminClient> connect,
             Features features) {
         this.guard = guard;
         this.usersPolicy = usersPolicy;
+        this.room = room;
         this.connect = connect;
         this.features = features;
         this.cookie = new SessionCookie(port);
         this.anonymous = desk(Credentials.NONE);
-        this.lobby = new Site("", request -> new Visitor("", Policy.PUBLIC, true, () -> false));
+        this.lobby =
+                new Site("", room, request -> new Visitor("", Policy.PUBLIC, true, () -> false));
         new SignInPages(lobby, this, cookie);
         reviews.scheduleWithFixedDelay(
                 this::review, 0, REVIEW_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
@@ -107,7 +117,7 @@ public final class Entrance implements Handler, AutoCloseable {
                     return authorization.isPresent()
                             ? asProgram(request, BasicAuthorization.read(authorization.get()))
                             : deskOf(request)
-                                    .map(desk -> desk.site().handle(request))
+                                    .map(desk -> desk.handle(request))
                                     .orElseGet(() -> inLobby(request));
                 });
     }
@@ -203,7 +213,7 @@ public final class Entrance implements Handler, AutoCloseable {
                 request,
                 given,
                 given.map(BasicAuthorization::token).orElse(""),
-                desk -> desk.site().handle(request),
+                desk -> desk.handle(request),
                 refused -> refusal(request, refused));
     }
 
@@ -265,9 +275,15 @@ public final class Entrance implements Handler, AutoCloseable {
         var site =
                 new Site(
                         desk.admin().connections().nameServers().addresses(),
+                        room,
                         request -> visitor(desk, request));
         new SignInPages(site, this, cookie);
-        features.declare(site, desk.admin(), desk.roster());
+        Account payer =
+                desk.credentials().isPresent()
+                        ? room.budget().ofUser(desk.credentials().accessKey())
+                        : room.budget().own();
+        site.onClose(payer.chargeAnyway(Holding.SESSIONS, SITE_BYTES)::release);
+        features.declare(site, desk.admin(), desk.roster(), payer);
         return site;
     }
 
