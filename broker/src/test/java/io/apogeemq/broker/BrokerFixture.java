@@ -1,10 +1,12 @@
 package io.apogeemq.broker;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.pull.PullConfig;
 import io.apogeemq.broker.registration.RegistrationConfig;
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.MessageExt;
@@ -32,6 +34,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -389,5 +392,10 @@ public final class BrokerFixture implements AutoCloseable {
         client.close();
         broker.close();
         loops.close();
+        // So every test also looks for charges that leak. Requests that the stop cuts off are never
+        // released.
+        for (Holding holding : EnumSet.range(Holding.WAITING_PULLS, Holding.PARSING)) {
+            assertEquals(0, loops.budget().all().bytes(holding), "bytes charged for " + holding);
+        }
     }
 }
