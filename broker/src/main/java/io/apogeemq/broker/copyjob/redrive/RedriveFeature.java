@@ -51,6 +51,7 @@ public final class RedriveFeature {
             SortedSet<String> needs = core.offsets().committed().topicsOf(group);
             needs.add(GroupName.retryTopic(group));
             needs.removeIf(it -> topics.find(it).isEmpty() || TopicMark.isPopRetryTopic(group, it));
+            needs.removeIf(core.topics().system()::contains); // it writes to none of these
             var all =
                     Work.carried(
                             stored.topicName(),

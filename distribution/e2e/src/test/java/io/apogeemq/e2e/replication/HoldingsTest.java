@@ -326,6 +326,20 @@ class HoldingsTest {
     }
 
     @Test
+    void aDrainCarriesTheDeadLettersOfAGroupThatAlsoReadsASystemTopic() {
+        List<String> dead = cluster.makeDeadLetters(2, "a");
+        cluster.admin()
+                .cluster()
+                .contents(cluster.master("a"))
+                .commit("Failing", "TRANS_CHECK_MAX_TIME_TOPIC", 0, 0);
+
+        cluster.run(DRAIN);
+        cluster.admin().topics().delete(cluster.master("a"), DEAD_LETTERS);
+
+        assertEquals(dead, sorted(cluster.history(DEAD_LETTERS)));
+    }
+
+    @Test
     void aGroupThatPopsGetsItsDeadLettersWhereTheTopicHasMoved() {
         admin("updateSubGroup -g P -r 0 -b " + cluster.master("a"));
         cluster.send("Orders", 1);
