@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Gives a broker what others hold for a topic: its settings, and the messages that go with it. Each
@@ -27,6 +28,19 @@ record Handover(Session session, String target) {
      * @param sources where they differ, the first counts that has more than the default
      */
     void settings(String topic, Collection<String> readers, Collection<String> sources) {
+        copy(topic, readers, sources, it -> true);
+    }
+
+    /** For a topic that opens much later: a setting in it may be gone by then, and a copy would stay. */
+    void groups(String topic, Collection<String> readers, String source) {
+        copy(topic, readers, List.of(source), it -> it.topic().isEmpty());
+    }
+
+    private void copy(
+            String topic,
+            Collection<String> readers,
+            Collection<String> sources,
+            Predicate<Setting> isDue) {
         Brokers brokers = session.brokers();
         List<Setting> all = sources.stream().flatMap(it -> brokers.settings(it).stream()).toList();
         Set<String> groups = new HashSet<>(readers);
@@ -37,6 +51,7 @@ record Handover(Session session, String target) {
                 wanted.merge(it.name(), it, (first, next) -> first.isDefault() ? next : first);
             }
         }
+        wanted.values().removeIf(isDue.negate());
         for (Setting present : brokers.settings(target)) {
             if (present.isOfWholeGroup() && !present.isDefault()) {
                 Setting other = wanted.remove(present.name());

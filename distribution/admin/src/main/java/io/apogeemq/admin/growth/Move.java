@@ -235,7 +235,7 @@ final class Move implements Operation {
             recorded.requireBegunOn(target);
         }
         TopicWork work = brokers.topic(source, topic);
-        new Handover(session, target).settings(topic, work.readers(), List.of(source));
+        new Handover(session, target).groups(topic, work.readers(), source);
         List<Long> begins = Collections.nCopies(work.ends().size(), GroupOffsets.BEGIN_IF_NONE);
         return new TopicChange(
                 work.config().withPerm(0),
@@ -316,6 +316,7 @@ final class Move implements Operation {
     private TopicChange openingForWriting() {
         if (recorded.stepOn(target) < TARGET_WRITABLE) {
             restoreCopies();
+            copySettings(); // from now on, --stop opens the target if the source is lost
         }
         return withPerm(target, perm & ~QueuePermission.READ);
     }
@@ -373,11 +374,16 @@ final class Move implements Operation {
     private TopicChange opening() {
         TopicWork work = brokers.topic(source, topic);
         if (recorded.stepOn(target) < TARGET_OPEN) {
-            new Handover(session, target).settings(topic, work.readers(), List.of(source));
+            copySettings();
         }
         return new TopicChange(
                 work.config().withPerm(perm),
                 work.groups().stream().filter(GroupOffsets::hasAny).map(this::translate).toList());
+    }
+
+    private void copySettings() {
+        new Handover(session, target)
+                .settings(topic, brokers.topic(source, topic).readers(), List.of(source));
     }
 
     /** Behind what was copied in step 4, copies are mixed with new sends: no offset may point there. */

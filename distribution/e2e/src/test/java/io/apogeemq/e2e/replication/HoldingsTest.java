@@ -101,6 +101,19 @@ class HoldingsTest {
     }
 
     @Test
+    void aPauseThatEndsWhileAMoveCopiesDoesNotFollowTheTopic() {
+        String pause = "Group -g G -t Orders -b " + cluster.master("a");
+        admin("pause" + pause);
+        cluster.runUntil("Step 3", MOVE);
+        admin("resume" + pause);
+
+        cluster.run(MOVE);
+
+        assertEquals(
+                Set.of(), cluster.admin().flowControl().pausedTopics(cluster.master("b"), "G"));
+    }
+
+    @Test
     void aDrainTakesTheSettingsAlsoToABrokerThatHasTheTopicReadOnly() {
         setEverythingOn("a");
         admin("updateTopic -t Orders -r 2 -w 2 -p 4 -b " + cluster.master("b"));
