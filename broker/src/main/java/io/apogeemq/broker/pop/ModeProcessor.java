@@ -5,6 +5,7 @@ import io.apogeemq.broker.group.ConsumeModes;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -50,7 +51,7 @@ final class ModeProcessor implements RequestProcessor {
 
     @Override
     public void process(RemotingCommand request, Reply reply) {
-        set(RequestMode.fromJson(request.bodyBytes()), true, reply);
+        set(RequestMode.fromJson(request.bodyBytes()), false, reply);
         state.confirmations().answer(reply);
     }
 
@@ -67,6 +68,11 @@ final class ModeProcessor implements RequestProcessor {
 
     void set(Setting setting, Reply reply) {
         Matcher value = VALUE.matcher(setting.value());
+        GroupName.problem(setting.group())
+                .ifPresent(
+                        problem -> {
+                            throw RequestRefused.invalid(problem);
+                        });
         if (!value.matches() || TopicName.problem(setting.topic()).isPresent()) {
             throw RequestRefused.invalid(
                     "the "
@@ -75,16 +81,16 @@ final class ModeProcessor implements RequestProcessor {
         }
         var mode = RequestMode.Mode.valueOf(value.group(1));
         int sharers = (int) Long.parseLong(value.group(2));
-        set(new RequestMode(setting.topic(), setting.group(), mode, sharers), false, reply);
+        set(new RequestMode(setting.topic(), setting.group(), mode, sharers), true, reply);
     }
 
-    private void set(RequestMode mode, boolean needsTopic, Reply reply) {
+    private void set(RequestMode mode, boolean isCopy, Reply reply) {
         String group = mode.consumerGroup();
         state.confirmations().requireReplicas();
         state.journal()
                 .change(
                         () -> {
-                            check(mode, needsTopic, reply);
+                            check(mode, isCopy, reply);
                             return List.of(ConsumeModes.entry(mode));
                         });
         if (mode.mode() == RequestMode.Mode.PULL) {
@@ -103,7 +109,7 @@ final class ModeProcessor implements RequestProcessor {
                 mode.popShareQueueNum());
     }
 
-    private void check(RequestMode mode, boolean needsTopic, Reply reply) {
+    private void check(RequestMode mode, boolean isCopy, Reply reply) {
         if (TopicName.isRetry(mode.topic())) {
             throw new RequestRefused(
                     ResponseCode.NO_PERMISSION,
@@ -111,7 +117,10 @@ final class ModeProcessor implements RequestProcessor {
                             + mode.topic()
                             + "' has no mode: name the topic that the group consumes");
         }
-        if (needsTopic && topics.find(mode.topic()).isEmpty()) {
+        if (isCopy) { // its topic comes later, and its group may have been forgotten as unused
+            return;
+        }
+        if (topics.find(mode.topic()).isEmpty()) {
             throw new RequestRefused(
                     ResponseCode.TOPIC_NOT_EXIST,
                     "topic[" + mode.topic() + "] not exist: create it (mqadmin updateTopic)");
@@ -123,7 +132,7 @@ final class ModeProcessor implements RequestProcessor {
                             + mode.consumerGroup()
                             + "] does not exist, create it (mqadmin updateSubGroup)");
         }
-        if (needsTopic && !reply.rights().isSuperUser()) {
+        if (!reply.rights().isSuperUser()) {
             groups.configs()
                     .charges()
                     .popping(mode.consumerGroup(), topics.find(mode.topic()).orElseThrow(), reply);

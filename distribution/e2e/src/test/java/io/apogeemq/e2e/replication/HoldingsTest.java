@@ -113,6 +113,25 @@ class HoldingsTest {
                 Set.of(), cluster.admin().flowControl().pausedTopics(cluster.master("b"), "G"));
     }
 
+    /** A broker forgets a group that nobody has used, and keeps its mode. */
+    @Test
+    void theModeOfAGroupThatHasYetToStartFollowsToABrokerThatCreatesNoGroups() {
+        var mode = new RequestMode("Orders", "Later", RequestMode.Mode.POP, 0);
+        cluster.admin().groups().setConsumeMode(cluster.master("a"), mode);
+        cluster.stop("a");
+        cluster.start("a");
+        cluster.startWith("c", "autoCreateSubscriptionGroup=false");
+        admin("exportMetadata -b " + cluster.master("a") + " -f " + directory);
+
+        admin(
+                "importMetadata -b "
+                        + cluster.master("c")
+                        + " -f "
+                        + directory.resolve("metadata.json"));
+
+        assertEquals(List.of(mode), modes("c"));
+    }
+
     @Test
     void aDrainTakesTheSettingsAlsoToABrokerThatHasTheTopicReadOnly() {
         setEverythingOn("a");
@@ -188,6 +207,7 @@ class HoldingsTest {
                                 "does not know the colour of topic",
                         new Setting("consume mode", "Orders", "G", "PUSH 1"), "a value like",
                         new Setting("consume mode", "", "G", "POP 1"), "needs a topic",
+                        new Setting("consume mode", "Orders", "a b", "POP 1"), "a b",
                         new Setting("pause", "Orders", "a b", "paused"), "a b",
                         new Setting(Setting.GROUP, "", "G", "{\"groupName\":\"Other\"}"),
                                 "another group",
