@@ -202,7 +202,10 @@ public final class CopyEngine implements AutoCloseable {
         List<StateEntry> entries = new ArrayList<>();
         jobs().stream()
                 .filter(job -> job.hasEnded() && job.isRedrive() == isRedrive)
-                .sorted(Comparator.comparingLong((Job job) -> job.spec().logOffset()).reversed())
+                .sorted(
+                        Comparator.comparing(CopyEngine::mayGoOn)
+                                .thenComparingLong(job -> job.spec().logOffset())
+                                .reversed())
                 .skip((isRedrive ? MAX_ENDED_REDRIVES : MAX_ENDED_OTHERS) - 1)
                 .forEach(old -> entries.add(JobTable.removal(old)));
         long logEnd = parts.store().offsets().max();
@@ -216,6 +219,11 @@ public final class CopyEngine implements AutoCloseable {
                 order.sourceTopic(),
                 order.targetTopic());
         return entries;
+    }
+
+    /** Such a job is forgotten last: a group may have been moved past what it has yet to copy. */
+    private static boolean mayGoOn(Job job) {
+        return job.progress().state() == State.STOPPED && !job.isRedrive() && !job.isRetired();
     }
 
     /** @throws RequestRefused if no more jobs of this kind can start */

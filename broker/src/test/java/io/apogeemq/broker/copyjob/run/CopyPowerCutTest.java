@@ -125,6 +125,34 @@ class CopyPowerCutTest {
         assertFalse(job("Spread").hasEnded());
     }
 
+    /** Its group is past the messages that it has yet to copy. */
+    @Test
+    void aStoppedJobOutlastsAThousandThatHaveCompletedSince() throws IOException {
+        begin(1, FlushMode.ASYNC_FLUSH);
+        start("Spread", "Spread", 1);
+        engine.tell("Spread", JobSpec.Wish.STOP);
+        List<CopyRange> nothing = List.of(new CopyRange(0, 0, 0));
+
+        for (int i = 1; i <= 1020; i++) {
+            var order =
+                    new CopyOrder(
+                            "plan" + i,
+                            EngineFixture.BROKER,
+                            "Orders",
+                            "Spread",
+                            true,
+                            nothing,
+                            RATE);
+            engine.change(() -> engine.starting(order));
+            if (i % 15 == 0) {
+                runUntil(() -> engine.jobs().stream().allMatch(Job::hasEnded));
+            }
+        }
+
+        assertTrue(engine.find("plan1").isEmpty());
+        assertTrue(engine.find("Spread").isPresent());
+    }
+
     @Test
     void keepsToItsRate() throws IOException {
         begin(1, FlushMode.ASYNC_FLUSH);
