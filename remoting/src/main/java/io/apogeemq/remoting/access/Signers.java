@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
@@ -31,9 +30,9 @@ public final class Signers {
 
     private static final int MAX_PROVEN = 32;
 
-    /** The signature may not be checked yet. As an executor, it runs the next try in its turn. */
+    /** The signature may not be checked yet. */
     @SuppressWarnings("serial") // never leaves the io thread
-    public final class NotYet extends RuntimeException implements Executor {
+    public final class NotYet extends RuntimeException {
         private final Lane lane;
 
         private NotYet(Lane lane) {
@@ -45,9 +44,9 @@ public final class Signers {
             this.lane = lane;
         }
 
-        @Override
-        public void execute(Runnable retry) {
-            hold(lane, retry);
+        /** Runs the next try in its turn; false if too many wait. */
+        public boolean tryHold(Runnable retry) {
+            return hold(lane, retry);
         }
     }
 
@@ -117,9 +116,9 @@ public final class Signers {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // fails only when the connection has closed
-    private void hold(Lane lane, Runnable retry) {
+    private boolean hold(Lane lane, Runnable retry) {
         if (waiting >= (waitingInAll.get() < MAX_WAITING_IN_ALL ? MAX_WAITING : 1)) {
-            throw new RejectedExecutionException();
+            return false;
         }
         count(1);
         Place place = places.get(lane);
@@ -129,6 +128,7 @@ public final class Signers {
             place.turn().thenAcceptAsync(endTurn -> takeTurn(lane, endTurn), ioThread);
         }
         place.retries().add(retry);
+        return true;
     }
 
     /** The first request uses the turn. The others pass if it has proven their secret, or else wait again. */

@@ -4,6 +4,7 @@ import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.budget.Refusal;
 import io.apogeemq.remoting.access.Rights;
+import io.apogeemq.remoting.access.Signers;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.command.SerializeType;
@@ -15,6 +16,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -139,6 +141,16 @@ final class ChannelReply implements Reply {
 
     @Override
     public boolean handOver(RemotingCommand request, Executor executor, RequestProcessor next) {
+        return keepFor(request, work -> continueOn(executor, work), next);
+    }
+
+    /** Like {@link #handOver}, but takes no place of queued work, which the real user at a guesser's address needs. */
+    boolean awaitTurn(RemotingCommand request, Signers.NotYet turn, RequestProcessor next) {
+        return keepFor(request, turn::tryHold, next);
+    }
+
+    private boolean keepFor(
+            RemotingCommand request, Predicate<Runnable> queue, RequestProcessor next) {
         Account account = account();
         int bytes = request.receivedBytes();
         RemotingCommand kept = kept(request);
@@ -152,8 +164,7 @@ final class ChannelReply implements Reply {
                     account.giveBack(Holding.FRAMES, bytes);
                 };
         boolean isQueued =
-                continueOn(
-                        executor,
+                queue.test(
                         () -> {
                             try {
                                 RequestDispatcher.run(next, kept, this);

@@ -129,7 +129,7 @@ public final class RequestDispatcher implements RequestReceiver {
                             reply.fail(ResponseCode.SYSTEM_BUSY, turn.getMessage());
                         }
                     };
-            if (!reply.handOver(request, turn, again)) {
+            if (!reply.awaitTurn(request, turn, again)) {
                 reply.fail(ResponseCode.SYSTEM_BUSY, turn.getMessage());
             }
         } catch (RuntimeException e) {

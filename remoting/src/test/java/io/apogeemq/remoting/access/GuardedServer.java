@@ -58,7 +58,7 @@ final class GuardedServer implements AutoCloseable {
     volatile int result = ResponseCode.SUCCESS;
     volatile long nanos;
 
-    private final EventLoops loops = new EventLoops("test-io", 2, EventLoops.Transport.AUTO);
+    final EventLoops loops = new EventLoops("test-io", 2, EventLoops.Transport.AUTO);
     private final Machine machine = Machine.of(loops, new StandingClock());
     private final Caller client = machine.client();
     private final Logger auditLogger = (Logger) LoggerFactory.getLogger(AuditLog.LOGGER);

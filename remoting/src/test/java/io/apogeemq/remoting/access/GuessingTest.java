@@ -14,6 +14,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.User;
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.remoting.access.GuardedServer.Answer;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -92,6 +93,15 @@ class GuessingTest {
         assertEquals(SUCCESS, send(real, ALICE).join().code());
 
         assertTrue(outdated.stream().filter(CompletableFuture::isDone).count() < 30);
+    }
+
+    @Test
+    void waitingGuessesDoNotUseUpTheQueuedWorkOfTheRealUsersAddress() {
+        server.loops.budget().setLimit(Holding.QUEUED_WORK, 4096);
+        useUpFreeGuesses(WRONG, on("orders"));
+        assertSlowed(flood(guesser, WRONG));
+
+        assertEquals(SUCCESS, send(server.connect(), ALICE).join().code());
     }
 
     @Test
