@@ -48,6 +48,11 @@ public final class Account {
         return bytes.get(holding.ordinal());
     }
 
+    /** Whether nobody on the whole server holds any of this kind. */
+    public boolean isUnused(Holding holding) {
+        return budget == null || budget.all().bytes(holding) == 0;
+    }
+
     /** The price at which so many things fill the server's limit. With it, no user gets all of a fixed number of places. */
     public long priceOfOneIn(int places, Holding holding) {
         return budget == null ? 0 : budget.limit(holding) / places;

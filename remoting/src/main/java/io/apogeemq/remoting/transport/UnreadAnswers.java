@@ -8,12 +8,16 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Charges a peer for the answers that it leaves unread. They can't be refused, since their requests are
- * done. So a connection is closed if its peer is over the limit and reads nothing.
+ * done. So a connection is closed if its peer is over the limit and reads nothing. A single answer may exceed
+ * the limit while no other is unread, or a small server could not send it over a slow link.
  *
  * <p>Threads: confined to the channel's io thread.
  */
 final class UnreadAnswers implements Runnable {
     private static final long CHECK_MILLIS = 100;
+
+    /** What Netty counts besides the bytes of one answer, at most. */
+    private static final int OVERHEAD_BYTES = 1024;
 
     private final Channel channel;
     private final Account account;
@@ -22,6 +26,7 @@ final class UnreadAnswers implements Runnable {
     // charged.
     private long allBytes;
     private long copiedBytes;
+    private int largestCopy;
 
     private long charged;
     private long goneAtLastCheck;
@@ -34,6 +39,7 @@ final class UnreadAnswers implements Runnable {
 
     void staged(int copied, int sliced) {
         copiedBytes += copied;
+        largestCopy = Math.max(largestCopy, copied);
         allBytes += (long) copied + sliced;
     }
 
@@ -43,10 +49,11 @@ final class UnreadAnswers implements Runnable {
         if (unsent == 0) {
             allBytes = 0;
             copiedBytes = 0;
+            largestCopy = 0;
             goneAtLastCheck = 0;
         } else if (!isWatching) {
             isWatching = true;
-            goneAtLastCheck = allBytes - unsent;
+            goneAtLastCheck = goneBytes();
             channel.eventLoop().schedule(this, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
@@ -55,17 +62,26 @@ final class UnreadAnswers implements Runnable {
     public void run() {
         long unsent = unsentBytes();
         long now = unsent == 0 ? 0 : (long) (unsent * (copiedBytes / (allBytes + 1.0)));
-        account.add(Holding.ANSWERS, now - charged);
-        charged = now;
-        if (now > 0
-                && allBytes - unsent <= goneAtLastCheck
-                && !account.hasRoom(Holding.ANSWERS, 0)) {
-            account.giveBack(Holding.ANSWERS, charged);
+        account.giveBack(Holding.ANSWERS, charged);
+        boolean mayStay = now == 0 || goneBytes() > goneAtLastCheck;
+        if (!mayStay && now <= largestCopy + OVERHEAD_BYTES) {
+            mayStay = account.isUnused(Holding.ANSWERS);
+        }
+        if (mayStay || account.hasRoom(Holding.ANSWERS, now)) {
+            charged = now;
+            account.add(Holding.ANSWERS, now);
+        } else {
             charged = 0;
             channel.close();
         }
         isWatching = false;
         flushed();
+    }
+
+    /** A buffer counts as unsent until its last byte has gone. */
+    private long goneBytes() {
+        ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer(); // null: closed
+        return allBytes - unsentBytes() + (unsent == null ? 0 : unsent.currentProgress());
     }
 
     private long unsentBytes() {

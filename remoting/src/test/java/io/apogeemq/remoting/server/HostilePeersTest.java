@@ -44,6 +44,8 @@ class HostilePeersTest {
     private static final int BIG = 1001;
     private static final int NEVER = 1002;
     private static final int QUEUED = 1003;
+    private static final int HUGE = 1004;
+    private static final int HUGE_BYTES = 12 << 20;
     private static final int BIG_BYTES = 256 * 1024;
     private static final int MAX_FRAME_BYTES = 16 * 1024 * 1024;
     private static final int FRAME_MEMORY_BYTES = 16 * 1024 * 1024;
@@ -78,6 +80,15 @@ class HostilePeersTest {
                                                     CommandHeader.EMPTY,
                                                     new byte[BIG_BYTES]));
                                 })
+                        .on(
+                                HUGE,
+                                (request, reply) ->
+                                        reply.send(
+                                                RemotingCommand.response(
+                                                        0,
+                                                        null,
+                                                        CommandHeader.EMPTY,
+                                                        new byte[HUGE_BYTES])))
                         .on(NEVER, (request, reply) -> {})
                         .on(QUEUED, (request, reply) -> reply.fail(0, "done"), queued::add)
                         .build();
@@ -326,6 +337,19 @@ class HostilePeersTest {
         }
         await().until(() -> loops.budget().all().bytes(Holding.CONNECTIONS) == 0);
         assertStillServes();
+    }
+
+    @Test
+    void oneAnswerAboveTheLimitReachesASlowReader() throws Exception {
+        try (Socket socket = connect()) {
+            socket.getOutputStream().write(frame(HUGE, 1));
+            await().until(
+                            () ->
+                                    loops.budget().all().bytes(Holding.ANSWERS) > 0
+                                            || !loops.budget().refusals().isEmpty());
+
+            assertEquals(HUGE_BYTES, readFrame(socket).body().readableBytes());
+        }
     }
 
     @Test
