@@ -2,6 +2,7 @@ package io.apogeemq.remoting.server;
 
 import io.apogeemq.common.budget.Charge;
 import io.apogeemq.common.budget.Holding;
+import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -25,7 +26,7 @@ record LargeRequests(RequestProcessor processor, boolean carriesMessages)
             processor.process(request, reply);
             return;
         }
-        if (bytes > MAX_BYTES) {
+        if (bytes > MAX_BYTES && !isImport(request, reply)) {
             throw new RequestRefused(
                     ResponseCode.INVALID_PARAMETER,
                     "the request has "
@@ -40,5 +41,12 @@ record LargeRequests(RequestProcessor processor, boolean carriesMessages)
         } finally {
             charge.release();
         }
+    }
+
+    /** Tools send all topics or groups of a broker in one list, which is applied as a whole. */
+    private static boolean isImport(RemotingCommand request, Reply reply) {
+        return (request.code() == RequestCode.UPDATE_AND_CREATE_TOPIC_LIST
+                        || request.code() == RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST)
+                && reply.rights().isSuperUser();
     }
 }
