@@ -22,6 +22,7 @@ import static io.apogeemq.remoting.code.RequestCode.REDRIVE_DEAD_LETTERS;
 import static io.apogeemq.remoting.code.RequestCode.RESUME_CHECK_HALF_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.SEND_MESSAGE_V2;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_TOPIC;
+import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_GET_GROUP_FORBIDDEN;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_BROKER_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.VIEW_MESSAGE_BY_ID;
 import static io.apogeemq.remoting.code.ResponseCode.NO_PERMISSION;
@@ -39,6 +40,8 @@ import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
 import io.apogeemq.common.access.Rule;
+import io.apogeemq.common.budget.Account;
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.MessageModel;
@@ -60,6 +63,7 @@ import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.copyjob.DivertOrder;
 import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
+import io.apogeemq.remoting.protocol.group.UpdateGroupForbiddenRequestHeader;
 import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
 import io.apogeemq.remoting.protocol.heartbeat.HeartbeatData;
 import io.apogeemq.remoting.protocol.heartbeat.ProducerData;
@@ -159,6 +163,21 @@ class SideDoorsTest {
                 List.of(wage.physicalOffset(), delayed, disguised, 0L)) { // 0: the journal
             assertFalse(refused(mallory, view(offset)).contains("wages"));
         }
+    }
+
+    @Test
+    void pausingAgainAndAgainTakesNoMoreMemory() {
+        Account account = broker.budget().ofUser("mallory");
+        long[] paid = new long[3];
+        for (int i = 0; i < paid.length; i++) {
+            for (String readable : List.of("false", "true")) {
+                var header = new UpdateGroupForbiddenRequestHeader("CG", "open-none", readable);
+                succeeds(mallory, RemotingCommand.request(UPDATE_AND_GET_GROUP_FORBIDDEN, header));
+            }
+            paid[i] = account.bytes(Holding.GROUPS);
+        }
+
+        assertTrue(paid[2] <= paid[0], paid[0] + " bytes grew to " + paid[2]);
     }
 
     @Test

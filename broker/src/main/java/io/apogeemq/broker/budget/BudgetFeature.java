@@ -35,6 +35,7 @@ public final class BudgetFeature {
         this.stats = core.stats().counters();
         groups.charges().neverRefuse((group, topic) -> offsets.queueIdBound(group, topic) > 0);
         topics.charges().countReaders(topic -> offsets.groupsOf(topic).size());
+        topics.charges().neverRefuse(offsets::hasGroup);
         host.onStart(() -> host.admin().execute(this::settle));
         host.every(INTERVAL, "memory-budget", this::settle, host.admin());
         host.onStop("memory budget", this::close);

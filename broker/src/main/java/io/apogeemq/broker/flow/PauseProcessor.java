@@ -98,7 +98,7 @@ final class PauseProcessor implements RequestProcessor {
         }
         confirmations.requireReplicas();
         if (!isReadable && !groups.isReadForbidden(group, topic)) {
-            groups.charges().pausing(group, reply);
+            groups.chargePause(group, reply);
         }
         groups.forbidReading(group, topic, !isReadable);
         log.info("group {} group={} topic={}", isReadable ? "resumed" : "paused", group, topic);

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 
 /**
  * Charges users for the groups that they create, and for each topic that they begin to consume. A group
- * that has offsets in a topic is never refused there.
+ * that has offsets in a topic is never refused there, unless it changes from pulls to pops.
  *
  * <p>Threads: safe for any thread. Errors: {@code MqException} (busy) if the user has no room.
  */
@@ -31,8 +31,15 @@ public final class GroupCharges {
     private static final int POPPED_QUEUE_BYTES = 320;
     private static final int PAUSE_BYTES = 512;
 
-    /** @param topic empty: the group itself */
-    private record Row(String group, String topic) {}
+    private enum Part {
+        SETTINGS,
+        PAUSES,
+        OFFSETS,
+        POPS
+    }
+
+    /** @param topic empty: of the whole group */
+    private record Row(String group, String topic, Part part) {}
 
     private final Ledger<Row> ledger = new Ledger<>(Holding.GROUPS);
     private volatile BiPredicate<String, String> hasOffsets = (group, topic) -> false;
@@ -44,25 +51,29 @@ public final class GroupCharges {
 
     void creating(String group, Account payer) {
         long price = payer.priceOfOneIn(GroupConfigs.MAX_GROUPS, Holding.GROUPS);
-        ledger.charge(new Row(group, ""), payer, Math.max(GROUP_BYTES, price), true);
+        ledger.charge(new Row(group, "", Part.SETTINGS), payer, Math.max(GROUP_BYTES, price), true);
     }
 
     /** For a request of an administrator. Super users have no limit. */
     void saving(SubscriptionGroupConfig group, Reply reply) {
         if (!reply.rights().isSuperUser()) {
             creating(group.groupName(), reply.account());
-            ledger.charge(new Row(group.groupName(), ""), reply.account(), bytes(group), true);
+            ledger.charge(
+                    new Row(group.groupName(), "", Part.SETTINGS),
+                    reply.account(),
+                    bytes(group),
+                    true);
         }
     }
 
-    /** The topic of a pause need not exist. */
-    public void pausing(String group, Reply reply) {
+    /** For so many pauses at a time. The topic of a pause need not exist. */
+    void pausing(String group, int pauses, Reply reply) {
         if (!reply.rights().isSuperUser()) {
-            Row row = new Row(group, "");
+            creating(group, reply.account());
             ledger.charge(
-                    row,
+                    new Row(group, "", Part.PAUSES),
                     reply.account(),
-                    Math.max(GROUP_BYTES, ledger.paid(row)) + PAUSE_BYTES,
+                    (long) pauses * PAUSE_BYTES,
                     true);
         }
     }
@@ -81,28 +92,34 @@ public final class GroupCharges {
 
     /** Hot: one lookup. */
     public void pulling(String group, TopicConfig topic, Reply reply) {
-        consuming(group, topic, reply, 0, 0);
-    }
-
-    /** Hot: one lookup. */
-    public void popping(String group, TopicConfig topic, Reply reply) {
-        consuming(group, topic, reply, POPPED_TOPIC_BYTES, POPPED_QUEUE_BYTES);
-    }
-
-    private void consuming(
-            String group, TopicConfig topic, Reply reply, int more, int moreOfQueue) {
         String name = topic.topicName();
-        long queues = Math.max(topic.readQueueNums(), topic.writeQueueNums());
         // Every group pulls its retry topic, and few get anything from it.
         long bytes =
                 (TopicName.isRetry(name) ? COUNTERS_BYTES / 4 : COUNTERS_BYTES)
-                        + more
-                        + queues * (OFFSET_BYTES + moreOfQueue);
-        Row row = new Row(group, name);
+                        + queues(topic) * OFFSET_BYTES;
+        Row row = new Row(group, name, Part.OFFSETS);
+        if (ledger.paid(row) < bytes) {
+            ledger.charge(row, reply.account(), bytes, !hasOffsets.test(group, name));
+        }
+    }
+
+    /** Hot: two lookups. */
+    public void popping(String group, TopicConfig topic, Reply reply) {
+        String name = topic.topicName();
+        long bytes = POPPED_TOPIC_BYTES + queues(topic) * POPPED_QUEUE_BYTES;
+        Row row = new Row(group, name, Part.POPS);
         long paid = ledger.paid(row);
         if (paid < bytes) {
-            ledger.charge(row, reply.account(), bytes, paid > 0 || !hasOffsets.test(group, name));
+            boolean hasOnlyPulled =
+                    paid == 0 && ledger.paid(new Row(group, name, Part.OFFSETS)) > 0;
+            boolean mayRefuse = hasOnlyPulled || !hasOffsets.test(group, name);
+            ledger.charge(row, reply.account(), bytes, mayRefuse);
         }
+        pulling(group, topic, reply);
+    }
+
+    private static long queues(TopicConfig topic) {
+        return Math.max(topic.readQueueNums(), topic.writeQueueNums());
     }
 
     /** See {@link Ledger#settle}. */

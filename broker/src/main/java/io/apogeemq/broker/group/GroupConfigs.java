@@ -175,6 +175,11 @@ public final class GroupConfigs implements StateTable {
         return SubscriptionGroupConfig.named(group);
     }
 
+    /** Charges for one more pause; throws {@code MqException} (busy) if the payer has no room. */
+    public void chargePause(String group, Reply payer) {
+        charges.pausing(group, forbidden.getOrDefault(group, Map.of()).size() + 1, payer);
+    }
+
     /** Whether the group may not read the topic. */
     public boolean isReadForbidden(String group, String topic) {
         Map<String, Integer> topics = forbidden.get(group);

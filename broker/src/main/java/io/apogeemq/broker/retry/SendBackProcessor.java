@@ -145,6 +145,7 @@ public final class SendBackProcessor implements RequestProcessor {
                     continueSlowly(request, reply);
                     return;
                 }
+                topics.charges().creating(target, reply);
                 topics.createIfAbsent(target);
             }
             AppendReceipt receipt =

@@ -12,24 +12,28 @@ import java.util.function.Predicate;
  * <p>Threads: safe for any thread; one settles.
  */
 public final class Ledger<K> {
+    /** @param bytes of the row; more than is charged if its payer had no room */
+    private record Entry(long bytes, Charge charge) {}
+
     private final Holding holding;
-    private final Map<K, Charge> charges = new ConcurrentHashMap<>();
+    private final Map<K, Entry> charges = new ConcurrentHashMap<>();
     private Charge rest; // null: not settled yet
 
     public Ledger(Holding holding) {
         this.holding = holding;
     }
 
-    /** What is paid for a row. Hot. */
+    /** The size at which a row was charged last. Hot. */
     public long paid(K row) {
-        Charge known = charges.get(row);
+        Entry known = charges.get(row);
         return known == null ? 0 : known.bytes();
     }
 
     /**
      * Makes an account the payer of a row that is about to be added, or to grow to this size.
      *
-     * @param mayRefuse false if the row exists already, or must be added in any case
+     * @param mayRefuse false if the row exists already, or must be added in any case. What the payer has
+     *     no room for is then left to {@link #settle}.
      * @throws io.apogeemq.common.error.MqException (busy) if there is no room
      */
     public void charge(K row, Account payer, long bytes, boolean mayRefuse) {
@@ -40,18 +44,27 @@ public final class Ledger<K> {
         if (mayRefuse) {
             payer.requireRoom(holding, more);
         }
-        Charge before = charges.put(row, payer.chargeAnyway(holding, bytes));
-        if (before != null) {
-            before.release();
-        }
+        boolean isPaid = mayRefuse || payer.hasRoom(holding, more);
+        charges.compute(
+                row,
+                (any, known) -> {
+                    Entry before =
+                            known == null ? new Entry(0, new Charge(payer, holding, 0)) : known;
+                    if (!isPaid || bytes <= before.bytes) {
+                        return new Entry(Math.max(bytes, before.bytes), before.charge);
+                    }
+                    before.charge.release();
+                    long sum = before.charge.bytes() + bytes - before.bytes;
+                    return new Entry(bytes, payer.chargeAnyway(holding, sum));
+                });
     }
 
     /** Releases what was paid for rows that are gone. */
     public void forget(Predicate<K> isGone) {
         charges.forEach(
-                (row, charge) -> {
-                    if (isGone.test(row) && charges.remove(row, charge)) {
-                        charge.release();
+                (row, entry) -> {
+                    if (isGone.test(row) && charges.remove(row, entry)) {
+                        entry.charge.release();
                     }
                 });
     }
@@ -64,7 +77,7 @@ public final class Ledger<K> {
         if (rest != null) {
             rest.release();
         }
-        long paid = charges.values().stream().mapToLong(Charge::bytes).sum();
+        long paid = charges.values().stream().mapToLong(it -> it.charge.bytes()).sum();
         long room = budget.limit(holding) - budget.all().bytes(holding);
         rest =
                 budget.own()
