@@ -67,6 +67,12 @@ public final class RedriveFeature {
                 work.add(Work.of(Work.Fate.LEFT, all.count(), words));
             }
         }
+        if (scope.isAll()) {
+            long count = work.stream().mapToLong(Work::count).sum();
+            String words =
+                    "the originals of %d dead letters: stop it before a dlqRedrive, which would send them twice";
+            work.add(Work.of(Work.Fate.LEFT, count, words.formatted(count)));
+        }
         return work.stream();
     }
 

@@ -349,7 +349,9 @@ class HoldingsTest {
         List<String> dead = cluster.makeDeadLetters(5, "a", "b");
         cluster.start("c");
 
-        cluster.run(DRAIN + " --to c");
+        String output = cluster.run(DRAIN + " --to c");
+        assertTrue(
+                output.contains("keeps the originals of 5 dead letters: stop it before"), output);
         cluster.admin().topics().delete(cluster.master("a"), DEAD_LETTERS);
 
         admin("dlqRedrive -g Failing --all");
