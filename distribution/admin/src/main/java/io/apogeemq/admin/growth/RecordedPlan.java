@@ -102,7 +102,7 @@ final class RecordedPlan {
                 takeSteps(all, count, announce);
                 return;
             } catch (CommandFailed e) {
-                if (!catchUp(all.size())) {
+                if (e.getCause() instanceof ClientException || !catchUp(all.size())) {
                     throw e;
                 }
                 report.say("  another mqadmin has taken the plan further");
@@ -110,25 +110,22 @@ final class RecordedPlan {
         }
     }
 
-    /** Reads the copies again. False unless another mqadmin has recorded steps, or completed the plan. */
+    /** Reads the copies again. False unless another mqadmin has recorded steps or completed the plan; fails if it was stopped. */
     private boolean catchUp(int lastStep) {
         if (steps.isEmpty()) {
             return false;
         }
-        RecordedPlan now;
-        try {
-            now = load(session, plan.withStep(0), false);
-            if (now.steps.isEmpty()) {
-                // A broker answers success only if the plan has ended behind this step.
-                now.plan = plan.withStep(lastStep);
-                send(plan.brokers().get(0), new GrowthStep(now.plan, Optional.empty(), false));
-            } else if (plan.brokers().stream().allMatch(it -> now.stepOn(it) <= stepOn(it))) {
-                return false;
-            }
-        } catch (CommandFailed e) {
+        RecordedPlan now = report.persistently(() -> load(session, plan.withStep(0), false));
+        if (now.steps.isEmpty()) {
+            // A broker answers success only if the plan has ended behind this step.
+            now.plan = plan.withStep(lastStep);
+            report.retrying(
+                    () ->
+                            send(
+                                    plan.brokers().get(0),
+                                    new GrowthStep(now.plan, Optional.empty(), false)));
+        } else if (plan.brokers().stream().allMatch(it -> now.stepOn(it) <= stepOn(it))) {
             return false;
-        } catch (ClientException e) {
-            throw new CommandFailed(e.getMessage() + "; run the command again to continue");
         }
         plan = now.plan;
         steps.clear();
@@ -179,8 +176,13 @@ final class RecordedPlan {
     void requireBegunOn(String broker) {
         if (!isOn(broker) && copyOn(broker).isEmpty()) {
             throw new CommandFailed(
-                    "topic '%s' has changed on broker '%s' since the plan was made: end the plan with --stop, and begin anew"
-                            .formatted(plan.topic(), broker));
+                    "topic '%s' has changed on broker '%s' since the plan was made: %s"
+                            .formatted(
+                                    plan.topic(),
+                                    broker,
+                                    steps.isEmpty()
+                                            ? "run the command again"
+                                            : "end the plan with --stop, and begin anew"));
         }
     }
 

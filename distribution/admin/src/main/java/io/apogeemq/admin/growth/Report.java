@@ -88,7 +88,8 @@ public final class Report {
                     throw e;
                 }
                 if (patience.hasPassed()) {
-                    throw new CommandFailed(e.getMessage() + "; run the command again to continue");
+                    throw new CommandFailed(
+                            e.getMessage() + "; run the command again to continue", e);
                 }
                 words = e.getMessage() + "; trying again";
             }

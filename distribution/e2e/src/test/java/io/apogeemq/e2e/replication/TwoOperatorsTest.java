@@ -127,6 +127,22 @@ class TwoOperatorsTest {
     }
 
     @Test
+    void theLaterOfTwoThatBeginAtOnceIsNotAdvisedToStopTheOther() {
+        String expand = "topicExpand -t Orders -q 4 --keepOrder";
+
+        var later =
+                cluster.watched(
+                        line -> {
+                            if (line.startsWith("Step 1")) {
+                                cluster.runUntil("Step 2", expand);
+                            }
+                        },
+                        expand);
+
+        assertTrue(later.err().endsWith("run the command again\n"), later::toString);
+    }
+
+    @Test
     void anExpansionThatAnotherHasCompletedSucceeds() {
         String plain = "topicExpand -t Orders -q 4";
         String inOrder = "topicExpand -t Orders -q 4 -b b --keepOrder";
