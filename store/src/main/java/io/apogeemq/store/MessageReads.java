@@ -45,6 +45,12 @@ public interface MessageReads {
      */
     long firstOffset(String topic, int queueId);
 
+    /**
+     * Like {@link #minOffset}, for counting up to {@link #nextOffset}. An empty queue of a topic that was
+     * deleted and created again begins there, although consumers see it at 0.
+     */
+    long countFrom(String topic, int queueId);
+
     /** End offset of the queue as consumers see it; 0 if there is no such queue. */
     long maxOffset(String topic, int queueId);
 

@@ -346,6 +346,14 @@ public final class MessageStore
     }
 
     @Override
+    public long countFrom(String topic, int queueId) {
+        long next = nextOffset(topic, queueId);
+        boolean isAllDispatched =
+                parts.commitLog.numbering().lastRecord(topic) < parts.pipeline.dispatched.value();
+        return isAllDispatched && maxOffset(topic, queueId) == 0 ? next : minOffset(topic, queueId);
+    }
+
+    @Override
     public long maxOffset(String topic, int queueId) {
         return parts.queueReads.maxOffset(topic, queueId);
     }

@@ -132,7 +132,7 @@ final class HoldingsProcessor {
         }
         return new TopicWork(
                 config,
-                byQueue(config, id -> store.minOffset(topic, id)),
+                byQueue(config, id -> store.countFrom(topic, id)),
                 byQueue(config, id -> store.nextOffset(topic, id)),
                 sharing,
                 broadcasting,

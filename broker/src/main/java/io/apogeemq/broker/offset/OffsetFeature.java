@@ -231,7 +231,7 @@ public final class OffsetFeature {
         List<CopyRange> ranges = new ArrayList<>();
         for (int id = 0; id < Math.max(config.readQueueNums(), config.writeQueueNums()); id++) {
             long end = store.nextOffset(topic, id);
-            long from = Math.max(store.minOffset(topic, id), committed.committed(group, topic, id));
+            long from = Math.max(store.countFrom(topic, id), committed.committed(group, topic, id));
             ranges.add(new CopyRange(id, Math.min(from, end), end));
         }
         return ranges;

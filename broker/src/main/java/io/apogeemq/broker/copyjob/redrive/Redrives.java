@@ -98,7 +98,7 @@ public final class Redrives {
         }
         String needed = order.fetches() ? order.filter().originTopic() : order.target();
         // The topic of dead letters may exist only for an earlier fetch.
-        boolean hasNone = !order.fetches() && store.nextOffset(deadLetters, 0) == 0;
+        boolean hasNone = !order.fetches() && store.maxOffset(deadLetters, 0) == 0;
         String problem = needed.isEmpty() || hasNone ? "" : targets.problem(needed);
         if (!problem.isEmpty()) {
             throw RequestRefused.invalid(problem);

@@ -68,6 +68,23 @@ class DisturbedGrowthTest {
         assertStatus(DRAIN, "'mqadmin topicMove -t Audit' is not complete");
     }
 
+    /** Its offsets continue, although its queues look new. */
+    @Test
+    void plansWaitForNoMessagesOfATopicThatWasDeletedAndCreatedAgain() {
+        cluster.send("Orders", 3);
+        cluster.admin().topics().delete(cluster.master("a"), "Orders");
+        cluster.createTopic("a", "Orders", 2);
+        cluster.admin().cluster().contents(cluster.master("a")).commit("G", "Orders", 0, 0);
+
+        cluster.runUntil("Step 4", DRAIN);
+        assertStatus(DRAIN, "The next needs the command to run");
+        cluster.run(DRAIN + " --stop");
+        cluster.start("c");
+        cluster.run("topicMove -t Orders --from a --to c --finish");
+
+        assertEquals("b:RW-:2/2 c:RW-:2/2", cluster.route("Orders"));
+    }
+
     @Test
     void aDrainPassesOverAClosedTopic() {
         cluster.admin().topics().update(cluster.master("a"), TopicConfig.of("Closed", 1, 1, 0));
