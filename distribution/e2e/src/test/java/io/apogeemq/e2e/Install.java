@@ -95,7 +95,7 @@ public final class Install {
     }
 
     private static Path archive() {
-        return Path.of(property("apogeemq.archive"));
+        return Path.of(property("apogeemq.archive")).normalize(); // as the servers print it
     }
 
     /** A system property that the build sets. */
