@@ -2,6 +2,7 @@ package io.apogeemq.broker;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.topic.TopicName;
@@ -19,16 +20,20 @@ import io.apogeemq.remoting.server.Server;
 import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.store.file.StoreFiles;
+import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -116,7 +121,9 @@ class BrokerTermTest {
 
     @AfterEach
     void stop() {
-        broker.close();
+if (broker != null) {
+broker.close();
+}
         nameServer.close();
         loops.close();
     }
@@ -163,6 +170,19 @@ class BrokerTermTest {
 
         assertEquals(
                 Set.of(), stored, "say with core.holds(...) what these hold for topics and groups");
+    }
+
+    /** The test above knows only the names in that class. */
+    @Test
+    void noFeatureNamesAnInternalTopicOfItsOwn() throws IOException {
+        Pattern internal = Pattern.compile("(?i)\"rmq_sys_(?!trace_topic\")|SYSTEM_PREFIX\\s*\\+");
+        try (Stream<Path> files = Files.walk(Path.of("src", "main", "java"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                assertFalse(
+                        internal.matcher(Files.readString(file)).find(),
+                        file + ": move the name to TopicName");
+            }
+        }
     }
 
     /** A listener that stayed on a shared table would keep the scheduler of its term reachable. */
