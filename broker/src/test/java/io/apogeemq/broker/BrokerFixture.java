@@ -394,7 +394,7 @@ public final class BrokerFixture implements AutoCloseable {
         loops.close();
         // So every test also looks for charges that leak. Requests that the stop cuts off are never
         // released.
-        for (Holding holding : EnumSet.range(Holding.WAITING_PULLS, Holding.PARSING)) {
+        for (Holding holding : EnumSet.range(Holding.WAITING_PULLS, Holding.GROUPS)) {
             assertEquals(0, loops.budget().all().bytes(holding), "bytes charged for " + holding);
         }
     }

@@ -121,9 +121,9 @@ class BrokerTermTest {
 
     @AfterEach
     void stop() {
-if (broker != null) {
-broker.close();
-}
+        if (broker != null) {
+            broker.close();
+        }
         nameServer.close();
         loops.close();
     }

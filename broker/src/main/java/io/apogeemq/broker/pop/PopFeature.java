@@ -190,6 +190,7 @@ public final class PopFeature {
                                 groups.findOrNull(it.group()) != null
                                         && topics.find(it.topic()).isPresent());
         table.restoreInto(popped, host.store());
+        popped.all().forEach(it -> it.chargeRestored(host.machine().budget().own()));
         modes.all().all().stream() // their retry topics may have messages left
                 .filter(it -> it.mode() == RequestMode.Mode.PULL)
                 .forEach(it -> popped.findOrAdd(it.consumerGroup(), it.topic()));

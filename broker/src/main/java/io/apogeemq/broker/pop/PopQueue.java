@@ -448,11 +448,17 @@ final class PopQueue {
         }
     }
 
+    synchronized void chargeAnew() {
+        if (charge != null) {
+            charge.release();
+            charge = owner.payer().chargeAnyway(Holding.LEASES, leases.bytes());
+        }
+    }
+
     /** The arrays of the leases seldom change their size. */
     private void chargeForLeases() {
         if (charge != null && charge.bytes() != leases.bytes()) {
-            charge.release();
-            charge = owner.payer().chargeAnyway(Holding.LEASES, leases.bytes());
+            chargeAnew();
         }
     }
 

@@ -151,6 +151,11 @@ final class PopTopic {
         }
     }
 
+    void chargeRestored(Account server) {
+        chargeTo(server);
+        knownQueues().forEach(PopQueue::chargeAnew);
+    }
+
     Account payer() {
         return payer;
     }

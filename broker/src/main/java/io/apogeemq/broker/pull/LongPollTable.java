@@ -115,7 +115,7 @@ public final class LongPollTable implements ArrivalListener, AutoCloseable {
     public record Full(String why) implements ParkResult {}
 
     /** With its header, its deadline and its place in the lists. */
-    private static final int PULL_BYTES = 512;
+    private static final int PULL_BYTES = 640;
 
     private static final WaitList[] NO_QUEUES = {};
 

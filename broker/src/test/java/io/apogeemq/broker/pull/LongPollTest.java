@@ -171,7 +171,7 @@ class LongPollTest {
 
     @Test
     void oneConnectionLeavesPlacesForOthers() throws Exception {
-        broker.budget().setLimit(Holding.WAITING_PULLS, 6 * 512);
+        broker.budget().setLimit(Holding.WAITING_PULLS, 6 * 640);
         broker.createTopic("T", 8, 6);
         for (int queueId = 0; queueId < 3; queueId++) {
             int parked = queueId + 1;

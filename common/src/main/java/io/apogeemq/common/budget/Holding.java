@@ -5,7 +5,7 @@ import java.util.Locale;
 /** The kinds of things that a peer can make a server keep, each with the limit for the whole server. */
 public enum Holding {
     CONNECTIONS("connections", Memory.HEAP, 1 / 2.0),
-    REQUESTS("unanswered requests", Memory.HEAP, 1 / 4.0),
+
     /** Its limit is fixed, as are the queues of the threads. */
     QUEUED_WORK("requests that wait for a thread", Memory.HEAP, 1 / 8.0, 8 << 20),
     WAITING_PULLS("waiting pulls and pops", Memory.HEAP, 1 / 4.0),
@@ -18,6 +18,8 @@ public enum Holding {
     TRANSACTIONS("open transactions", Memory.LASTING, 1 / 16.0, 16 << 20),
     TOPICS("topics", Memory.LASTING, 3 / 16.0),
     GROUPS("groups and their offsets", Memory.LASTING, 1 / 4.0),
+    /** Apart from the others, so that a user at the limit can still acknowledge, commit and leave. */
+    REQUESTS("unanswered requests", Memory.BRIEF, 1 / 8.0),
     PARSING("large requests that are being parsed", Memory.BRIEF, 1 / 4.0),
     FRAMES("requests that are arriving or queued", Memory.DIRECT, 1 / 2.0),
     STALLED_READS("connections that wait for memory", Memory.DIRECT, 1 / 16.0),

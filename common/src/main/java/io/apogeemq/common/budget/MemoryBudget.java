@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The memory that the peers of a process can make it keep. Each {@link Holding} has a limit, and those on
+ * The memory that the peers of a process can make it keep. Each {@link Holding} has a limit, and those that stay on
  * the heap get half of it together. Users and connections get a share of both, see {@link Limit}. A peer
  * without a proven user counts as its address.
  *

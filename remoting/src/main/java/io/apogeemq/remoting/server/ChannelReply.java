@@ -214,7 +214,9 @@ final class ChannelReply implements Reply {
         Account account = account();
         boolean isHarmless =
                 account.bytes(Holding.REQUESTS) == 0 && deferredBytes == DEFERRED_BYTES;
-        return isHarmless ? null : account.refusalOrNull(Holding.REQUESTS, deferredBytes);
+        return isHarmless || !wanted
+                ? null
+                : account.refusalOrNull(Holding.REQUESTS, deferredBytes);
     }
 
     @Override
