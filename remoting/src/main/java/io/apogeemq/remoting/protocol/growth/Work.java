@@ -52,7 +52,7 @@ public record Work(
         return WireJson.object(body).arrayOrEmpty("work").toObjects(Work::read);
     }
 
-    private static Work read(JsonObject in) {
+    public static Work read(JsonObject in) {
         String fate = in.requireString("fate");
         return new Work(
                 Stream.of(Fate.values())
