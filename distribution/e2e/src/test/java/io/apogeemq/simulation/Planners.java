@@ -123,6 +123,7 @@ final class Planners {
 
     /** Another operator may have begun a plan, or stopped the drain, since it was safe to stop. */
     private void retire(String broker) {
+        running.forEach(it -> it.endWithin(8 * Timeline.SECOND));
         killAll();
         fleet.awaitWhole();
         if (fleet.run("brokerDrain -b " + broker + IGNORING + ROUTE_WAIT).hasSucceeded()) {
