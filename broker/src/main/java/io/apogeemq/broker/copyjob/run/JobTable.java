@@ -103,16 +103,23 @@ public final class JobTable implements StateTable {
         return work.stream();
     }
 
-    /** An ended job goes with its copies, so that the same order can fill a new topic of that name. */
+    /**
+     * An ended job goes with its copies, so that the same order can fill a new topic of that name. So does the job of a move:
+     * the deletion ends its plan, and nobody would stop it.
+     */
     public List<StateEntry> entriesForDeleted(String topic) {
         return all().stream()
                 .filter(
                         job ->
-                                job.hasEnded()
+                                (job.hasEnded() || isOfMove(job.spec().order()))
                                         && !job.isRedrive()
                                         && job.spec().order().targetTopic().equals(topic))
                 .map(JobTable::removal)
                 .toList();
+    }
+
+    private static boolean isOfMove(CopyOrder order) {
+        return order.name().startsWith(CopyOrder.MOVE_PREFIX);
     }
 
     @Override

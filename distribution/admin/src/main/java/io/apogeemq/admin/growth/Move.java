@@ -74,7 +74,8 @@ final class Move implements Operation {
         this.source = plan.brokers().get(0);
         this.target = plan.brokers().get(1);
         this.perm = Integer.parseInt(plan.note(PERM));
-        this.copying = new Copying(session, target, "move:" + topic + ":" + plan.id());
+        this.copying =
+                new Copying(session, target, CopyOrder.MOVE_PREFIX + topic + ":" + plan.id());
     }
 
     /** Fails unless the target can copy all that the source has now. */
@@ -195,7 +196,7 @@ final class Move implements Operation {
         recorded.end(source, () -> Optional.of(withPerm(source, perm)));
         if (!recorded.isOn(target)) {
             if (isConfirmed(() -> copying.find().isPresent())) {
-                copying.discard(); // it outlives its topic, and would hold the source again
+                copying.discard(); // it may outlive the plan, and would hold the source again
             }
             return new Outcome("stopped", "Stopped. Topic '" + topic + "' is open at the source.");
         }

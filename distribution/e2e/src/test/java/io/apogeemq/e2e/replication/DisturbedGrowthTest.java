@@ -195,6 +195,17 @@ class DisturbedGrowthTest {
     }
 
     @Test
+    void deletingAMovingTopicLeavesNoJobForLaterPlansToWaitFor() {
+        cluster.run(MOVE);
+
+        cluster.admin().topics().delete(cluster.master("a"), "Orders");
+        cluster.admin().topics().delete(cluster.master("b"), "Orders");
+
+        assertEquals(List.of(), cluster.admin().copyJobs().list(cluster.master("b")));
+        assertEquals(List.of(), cluster.admin().copyJobs().holds(cluster.master("a")));
+    }
+
+    @Test
     void aMoveUsesTheNotesOfTheCommandThatWasFirst() {
         List<String> sent = cluster.send("Orders", 3);
 

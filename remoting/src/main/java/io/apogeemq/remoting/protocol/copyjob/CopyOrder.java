@@ -30,6 +30,9 @@ public record CopyOrder(
 
     public static final int UNLIMITED = 0;
 
+    /** Begins the names of the jobs of a topicMove. */
+    public static final String MOVE_PREFIX = "move:";
+
     public CopyOrder {
         requireNonNull(name, "name");
         requireNonNull(sourceBroker, "sourceBroker");
