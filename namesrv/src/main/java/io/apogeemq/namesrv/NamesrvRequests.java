@@ -11,6 +11,7 @@ import static io.apogeemq.remoting.code.RequestCode.GET_ACCESS_STATE;
 import static io.apogeemq.remoting.code.RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CLUSTER_INFO;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_MEMBER_GROUP;
+import static io.apogeemq.remoting.code.RequestCode.GET_GONE_BROKERS;
 import static io.apogeemq.remoting.code.RequestCode.GET_HAS_UNIT_SUB_TOPIC_LIST;
 import static io.apogeemq.remoting.code.RequestCode.GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST;
 import static io.apogeemq.remoting.code.RequestCode.GET_KVLIST_BY_NAMESPACE;
@@ -66,6 +67,7 @@ record NamesrvRequests(
                 .on(GET_ROUTEINFO_BY_TOPIC, routes, ANYBODY)
                 .on(GET_BROKER_CLUSTER_INFO, clusters::clusterInfo, ANYBODY)
                 .on(GET_BROKER_MEMBER_GROUP, clusters::memberGroup, ANYBODY)
+                .on(GET_GONE_BROKERS, clusters::gone, ANYBODY, admin)
                 .on(REGISTER_BROKER, brokers::register, SERVER, registry)
                 .on(UNREGISTER_BROKER, brokers::unregister, SERVER, registry)
                 .on(BROKER_HEARTBEAT, liveness::heartbeat, SERVER)

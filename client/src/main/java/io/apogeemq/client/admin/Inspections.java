@@ -9,6 +9,7 @@ import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
 import io.apogeemq.remoting.protocol.guard.AccessState;
 import io.apogeemq.remoting.protocol.guard.Identity;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
+import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import io.apogeemq.remoting.protocol.namesrv.TopicList;
@@ -55,6 +56,12 @@ public final class Inspections {
                                                     address)));
         }
         return List.copyOf(brokers);
+    }
+
+    /** The broker names that one NameServer has lost. RocketMQ's NameServers refuse this. */
+    public GoneBrokers goneAt(String nameServer) {
+        return calls.ask("the list of lost brokers", nameServer, RequestCode.GET_GONE_BROKERS)
+                .as(GoneBrokers::fromJson);
     }
 
     /** The topics that one NameServer knows. */

@@ -347,7 +347,8 @@ final class GroupProcessor {
                 reply,
                 state -> {
                     Map<String, SyncStateData.Group> groups = new TreeMap<>();
-                    for (String brokerName : brokerNames) {
+                    boolean wantsAll = brokerNames.contains(SyncStateData.ALL_NAMES);
+                    for (String brokerName : wantsAll ? state.groups().keySet() : brokerNames) {
                         state.group(brokerName)
                                 .ifPresent(
                                         group ->

@@ -93,7 +93,7 @@ public final class BrokerLiveness {
     void remove(BrokerAddress address) {
         LiveBroker broker = brokers.remove(address);
         if (broker != null) {
-            departed.add(address.cluster(), broker.brokerName());
+            departed.add(address, broker.brokerName());
         }
     }
 

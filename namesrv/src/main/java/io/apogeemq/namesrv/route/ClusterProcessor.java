@@ -13,7 +13,7 @@ import java.util.TreeMap;
  *
  * <p>Source: wire spec, requests-namesrv, sections 7 and 8.
  *
- * <p>Threads: io; takes no lock.
+ * <p>Threads: io, without a lock; {@link #gone} on the admin executor.
  */
 public final class ClusterProcessor {
     private final RouteTable routes;
@@ -26,6 +26,11 @@ public final class ClusterProcessor {
     /** GET_BROKER_CLUSTER_INFO (106). */
     public void clusterInfo(RemotingCommand request, Reply reply) {
         reply.succeedWith(routes.snapshot().clusterInfo());
+    }
+
+    /** GET_GONE_BROKERS (30087). */
+    public void gone(RemotingCommand request, Reply reply) {
+        reply.succeedWith(routes.gone());
     }
 
     /** GET_BROKER_MEMBER_GROUP (901); an unknown group has no members. */

@@ -3,6 +3,7 @@ package io.apogeemq.namesrv.route;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.namesrv.route.RegistryStatus.BrokerName;
+import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
@@ -64,6 +65,15 @@ public final class RouteTable {
                 now.topics().placements(),
                 limits,
                 List.copyOf(names.values()));
+    }
+
+    /** The broker names that have lost their last member. */
+    GoneBrokers gone() {
+        RouteSnapshot now = snapshot;
+        return new GoneBrokers(
+                liveness.departed().all().stream()
+                        .filter(it -> now.group(it.brokerName()).isEmpty())
+                        .toList());
     }
 
     /** Registers a broker, or says why not. */
@@ -281,8 +291,13 @@ public final class RouteTable {
         if (!isThere) {
             return false;
         }
-        liveness.find(address).ifPresent(bans::onDeparture);
+        LiveBroker leaving = liveness.find(address).orElseThrow();
+        bans.onDeparture(leaving);
         liveness.remove(address);
+        if (leaving.brokerId()
+                == BrokerData.MASTER_ID) { // without one, routes may close by themselves
+            liveness.departed().setClosed(brokerName, !hasWritableTopic(brokerName));
+        }
         BrokerGroup group = snapshot.requireGroup(brokerName).without(address.address());
         TopicIndex.Edit topics = snapshot.topics().edit();
         if (group.isEmpty()) {
@@ -295,6 +310,13 @@ public final class RouteTable {
         return true;
     }
 
+    private boolean hasWritableTopic(String brokerName) {
+        return placed.of(brokerName).stream()
+                .flatMap(topic -> snapshot.topics().find(topic).stream())
+                .flatMap(topic -> topic.on(brokerName).stream())
+                .anyMatch(it -> QueuePermission.isWritable(it.queues().perm()));
+    }
+
     /**
      * Removes or restores the write permission of all topics of a broker name, future ones
      * included. {@link WriteBans} says for how long.
@@ -302,6 +324,7 @@ public final class RouteTable {
      * @return number of topics of the broker
      */
     int setClosedForWriting(String brokerName, boolean closed) {
+        liveness.departed().setClosed(brokerName, closed);
         if (closed) {
             liveness.members(brokerName).forEach(bans::add);
         } else {

@@ -626,6 +626,9 @@ public final class RequestCode {
     /** Admin tool to broker: its clock, its disk, and the groups that are in trouble. */
     public static final int INSPECT_BROKER = 30_086;
 
+    /** Admin tool to name server: the broker names that have lost their last member. */
+    public static final int GET_GONE_BROKERS = 30_087;
+
     /** Admin tool to any server: what it is open to. */
     public static final int GET_ACCESS_STATE = 30_120;
 

@@ -5,6 +5,8 @@ import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.admin.NameServerAdmin;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -55,7 +57,8 @@ public final class WritePermission {
                         topics.put(
                                 address,
                                 change.apply(call.admin().nameServers(), address, broker)));
-        if (Set.copyOf(topics.values()).equals(Set.of(0))) {
+        if (Set.copyOf(topics.values()).equals(Set.of(0))
+                && topics.keySet().stream().noneMatch(it -> hasLost(call, it, broker))) {
             requireRegistered(call, broker);
         }
         topics.forEach(
@@ -75,6 +78,14 @@ public final class WritePermission {
                     topics.forEach((address, count) -> json.member(address, count.longValue()));
                     json.endObject();
                 });
+    }
+
+    /** Closing a broker that is gone tells the doctor that it was retired. */
+    private static boolean hasLost(Invocation call, String nameServer, String broker) {
+        var inspections = new Inspections(call.admin().connections(), Asked.TIMEOUT);
+        return Asked.of(nameServer, () -> inspections.goneAt(nameServer)).answer().stream()
+                .flatMap(it -> it.names().stream())
+                .anyMatch(it -> it.brokerName().equals(broker));
     }
 
     /** NameServers accept any name, so a mistyped one would look like a success. */

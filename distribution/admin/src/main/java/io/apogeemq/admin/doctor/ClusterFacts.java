@@ -4,6 +4,7 @@ import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
+import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +15,7 @@ import java.util.stream.Collectors;
  * What the servers of a cluster answered. Immutable.
  *
  * @param topics of each NameServer, if several answer
+ * @param gone of each NameServer that answers
  * @param brokers sorted by name and id
  * @param access of all servers, brokers first
  * @param users of the masters that have access control and tell them
@@ -22,6 +24,7 @@ import java.util.stream.Collectors;
 record ClusterFacts(
         Registry registry,
         List<Asked<Set<String>>> topics,
+        List<Asked<GoneBrokers>> gone,
         List<BrokerFacts> brokers,
         Set<String> closedClusters,
         List<ControllerFacts> controllers,
@@ -46,6 +49,10 @@ record ClusterFacts(
                         Collectors.groupingBy(
                                 it -> it.node().brokerName(), TreeMap::new, Collectors.toList()))
                 .values();
+    }
+
+    boolean isRegistered(String brokerName) {
+        return brokers.stream().anyMatch(it -> it.node().brokerName().equals(brokerName));
     }
 
     List<BrokerFacts> masters() {

@@ -10,8 +10,10 @@ import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
+import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
+import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
 import java.time.Duration;
@@ -59,6 +61,8 @@ final class ClusterSurvey {
                                     it -> it.then(() -> inspections.brokersAt(it.server()))));
             topics = withoutRecentChanges(topics, topics(registry.reachable()));
         }
+        List<Asked<GoneBrokers>> gone =
+                fanout.each(registry.reachable(), it -> Asked.of(it, () -> inspections.goneAt(it)));
         boolean hasSeveral = registry.brokers().stream().filter(BrokerNode::isMaster).count() > 1;
         List<BrokerFacts> brokers = fanout.each(registry.brokers(), it -> broker(it, hasSeveral));
         List<ControllerFacts> controllers = controllers(brokers);
@@ -67,6 +71,7 @@ final class ClusterSurvey {
         return new ClusterFacts(
                 registry,
                 topics,
+                gone,
                 brokers,
                 new ClosedClusterSurvey(inspections).gather(registry),
                 controllers,
@@ -145,7 +150,8 @@ final class ClusterSurvey {
                             .toList();
             if (broker.isElected() && !addresses.isEmpty()) {
                 namesByControllers
-                        .computeIfAbsent(addresses, it -> new TreeSet<>())
+                        .computeIfAbsent(
+                                addresses, it -> new TreeSet<>(Set.of(SyncStateData.ALL_NAMES)))
                         .add(broker.node().brokerName());
             }
         }

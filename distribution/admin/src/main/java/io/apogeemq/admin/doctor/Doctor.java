@@ -19,6 +19,7 @@ public final class Doctor {
             List.of(
                     new UnreachableServers(),
                     new DisagreeingNameServers(),
+                    new GoneReplicaSets(),
                     new MissingMasters(),
                     new RefusedSends(),
                     new SlavesOutOfSync(),

@@ -40,6 +40,7 @@ final class SlavesOutOfSync implements Check {
                     .ifPresent(
                             it ->
                                     unelectable(
+                                            cluster,
                                             it,
                                             controllers.elections().server(),
                                             reported,
@@ -106,7 +107,11 @@ final class SlavesOutOfSync implements Check {
 
     /** Only the controller remembers members that are down. */
     private static void unelectable(
-            SyncStateData elections, String controller, Set<String> reported, Findings findings) {
+            ClusterFacts cluster,
+            SyncStateData elections,
+            String controller,
+            Set<String> reported,
+            Findings findings) {
         elections
                 .replicasInfoTable()
                 .forEach(
@@ -115,6 +120,7 @@ final class SlavesOutOfSync implements Check {
                                                 group.notInSyncReplicas().stream(),
                                                 group.inSyncReplicas().stream()
                                                         .filter(it -> !it.alive()))
+                                        .filter(it -> cluster.isRegistered(name))
                                         .map(SyncStateData.Replica::brokerAddress)
                                         .filter(reported::add)
                                         .forEach(

@@ -36,7 +36,11 @@ public final class ApacheClusterChecks {
                                         && it.unchecked().stream()
                                                 .map(Unchecked::reason)
                                                 .toList()
-                                                .equals(List.of(Unchecked.Reason.NOT_SUPPORTED)));
+                                                .equals(
+                                                        List.of(
+                                                                Unchecked.Reason.NOT_SUPPORTED,
+                                                                Unchecked.Reason.NOT_SUPPORTED)));
+        assertEquals(List.of(Kind.REPLICA_SET_GONE), diagnosis.unchecked().get(0).kinds());
 
         assertEquals(
                 List.of(
@@ -49,7 +53,7 @@ public final class ApacheClusterChecks {
                         Kind.MESSAGES_EXPIRING,
                         Kind.DEAD_LETTERS_GROWING,
                         Kind.OLD_TRANSACTIONS),
-                diagnosis.unchecked().get(0).kinds());
+                diagnosis.unchecked().get(1).kinds());
     }
 
     private static void explainer(Patient patient) {

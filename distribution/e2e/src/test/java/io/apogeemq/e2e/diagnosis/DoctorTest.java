@@ -18,6 +18,7 @@ import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.replication.BrokerGroup;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -77,6 +78,59 @@ class DoctorTest {
         assertTrue(patient.run("cleanUnusedTopic -b " + slave.address()).err().contains("slave"));
         servers.stop("m");
         assertSays(patient.found(Kind.NO_MASTER), slave.address());
+    }
+
+    @Test
+    void aReplicaSetThatIsGoneIsCriticalUntilItReturnsOrIsRetired() {
+        servers.start("a", "brokerName=a");
+        String address = servers.start("b", "brokerName=b").address();
+        patient.createTopic("Orders", 1, "b");
+        patient.examined();
+
+        servers.stop("b");
+        Deadline.await(() -> patient.admin().cluster().masters().size() == 1, () -> "b is listed");
+        assertEquals(5, patient.run("doctor").exitCode());
+        assertSays(patient.found(Kind.REPLICA_SET_GONE), "broker b", address);
+
+        servers.start("b", "brokerName=b");
+        patient.examined();
+
+        servers.stop("b");
+        patient.paste(patient.found(Kind.REPLICA_SET_GONE));
+        assertEquals(0, patient.run("doctor").exitCode());
+    }
+
+    @Test
+    void aBrokerThatWasDrainedAndStoppedRaisesNoAlarm() {
+        servers.start("a", "brokerName=a");
+        servers.start("b", "brokerName=b");
+        patient.createTopic("Orders", 1, "a");
+        patient.createTopic("Other", 1, "b");
+        patient.operate("brokerDrain -b b --to a --routeWait 0");
+
+        servers.stop("b");
+
+        assertEquals(Verdict.HEALTHY, patient.examined(Kind.REPLICA_SET_GONE).verdict());
+    }
+
+    @Test
+    void theControllerRemembersAReplicaSetThatTheNameServersDoNot() {
+        try (BrokerGroup second = new BrokerGroup(directory.resolve("second"))) {
+            servers.awaitMaster(servers.startElected("a"), 0);
+            servers.awaitMaster(
+                    servers.startElected(
+                            "b", "brokerName=b", "namesrvAddr=" + second.nameServers()),
+                    0);
+            patient.examined(); // it runs, for other NameServers
+
+            servers.stop("b");
+
+            Finding finding = patient.found(Kind.REPLICA_SET_GONE);
+            assertSays(finding, "broker b", servers.controllerAddress());
+            patient.operate(
+                    "cleanBrokerMetadata -c Cluster -bn b -a " + servers.controllerAddress());
+            patient.examined();
+        }
     }
 
     @Test
@@ -249,7 +303,7 @@ class DoctorTest {
         assertSays(patient.found(Kind.CLOCK_SKEW), "broker b ", "10 min behind");
 
         servers.stop("a");
-        servers.start("c", "brokerName=c");
+        servers.start("c", "brokerName=a");
         Patient.await(
                 new Doctor(patient.admin())::examine,
                 it ->

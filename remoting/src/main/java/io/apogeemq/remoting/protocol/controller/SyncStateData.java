@@ -16,6 +16,9 @@ import java.util.Objects;
  */
 public record SyncStateData(Map<String, Group> replicasInfoTable) implements JsonBody {
 
+    /** Among the names of a request, it asks for all. RocketMQ's controller ignores it. */
+    public static final String ALL_NAMES = "*";
+
     public SyncStateData {
         replicasInfoTable = Map.copyOf(replicasInfoTable);
     }

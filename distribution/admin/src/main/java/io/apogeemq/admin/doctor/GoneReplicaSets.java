@@ -1,0 +1,84 @@
+package io.apogeemq.admin.doctor;
+
+import io.apogeemq.admin.finding.About;
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.finding.Findings;
+import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.remoting.protocol.controller.SyncStateData;
+import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Broker names without any member. Routes leave them out, so no other check sees them. */
+final class GoneReplicaSets implements Check {
+    /** For so long a stop on purpose is worth a note. */
+    private static final long NOTED_MILLIS = Duration.ofDays(1).toMillis();
+
+    @Override
+    public void run(ClusterFacts cluster, Findings findings) {
+        if (cluster.gone().stream().allMatch(it -> it.answer().isEmpty())) {
+            cluster.gone().forEach(it -> it.neededFor(Kind.REPLICA_SET_GONE, findings));
+        }
+        Map<String, GoneBrokers.Name> gone = new TreeMap<>();
+        cluster.gone().stream()
+                .flatMap(it -> it.answer().stream())
+                .flatMap(it -> it.names().stream())
+                .filter(it -> !cluster.isRegistered(it.brokerName()))
+                .forEach(it -> gone.merge(it.brokerName(), it, GoneReplicaSets::later));
+        gone.values().stream()
+                .filter(it -> !it.wasClosed() || it.goneMillis() < NOTED_MILLIS)
+                .forEach(it -> findings.add(finding(it)));
+        for (ClusterFacts.ControllerFacts controllers : cluster.controllers()) {
+            Asked<SyncStateData> asked = controllers.elections();
+            var groups = asked.answer().map(SyncStateData::replicasInfoTable).orElse(Map.of());
+            for (String name : new TreeMap<>(groups).keySet()) {
+                if (!cluster.isRegistered(name) && !gone.containsKey(name)) {
+                    forgotten(name, groups.get(name), asked.server(), findings);
+                }
+            }
+        }
+    }
+
+    private static GoneBrokers.Name later(GoneBrokers.Name one, GoneBrokers.Name other) {
+        return one.goneMillis() <= other.goneMillis() ? one : other;
+    }
+
+    private static Finding.Builder finding(GoneBrokers.Name gone) {
+        Finding.Builder finding =
+                Finding.of(
+                                Kind.REPLICA_SET_GONE,
+                                gone.wasClosed() ? Severity.NOTE : Severity.CRITICAL,
+                                About.broker(gone.brokerName(), gone.address()))
+                        .millis("goneMillis", gone.goneMillis());
+        return gone.wasClosed()
+                ? finding.variant("closed")
+                : finding.command("wipeWritePerm", "-b", gone.brokerName());
+    }
+
+    /** The NameServers have restarted since it left, and the controller can't tell if it was retired. */
+    private static void forgotten(
+            String name, SyncStateData.Group group, String controller, Findings findings) {
+        List<SyncStateData.Replica> members =
+                Stream.concat(group.inSyncReplicas().stream(), group.notInSyncReplicas().stream())
+                        .toList();
+        if (!members.isEmpty() && members.stream().noneMatch(SyncStateData.Replica::alive)) {
+            findings.add(
+                    Finding.of(
+                                    Kind.REPLICA_SET_GONE,
+                                    Severity.WARNING,
+                                    About.broker(name, members.get(0).brokerAddress()))
+                            .variant("controller")
+                            .text("controller", controller)
+                            .names(
+                                    "members",
+                                    members.stream()
+                                            .map(SyncStateData.Replica::brokerAddress)
+                                            .toList()));
+        }
+    }
+}
