@@ -138,7 +138,9 @@ final class RecordedPlan {
         List<String> taking =
                 plan.brokers().stream().filter(it -> plan.step() < all.size() || isOn(it)).toList();
         for (String broker : taking) {
-            if (plan.step() > 1 && !isOn(broker)) {
+            // Only the first step may still be missing, and not on the broker that records first.
+            int mayLack = broker.equals(plan.brokers().get(0)) ? 0 : 1;
+            if (plan.step() > mayLack && !isOn(broker)) {
                 throw ended(broker);
             }
         }

@@ -206,6 +206,18 @@ class DisturbedGrowthTest {
     }
 
     @Test
+    void aPlanThatItsFirstBrokerHasLostAtTheFirstStepSaysHowToEndIt() {
+        cluster.createTopic("b", "Orders", 2);
+        cluster.runUntil("Step 2", "topicExpand -t Orders -q 3");
+        cluster.admin().topics().delete(cluster.master("a"), "Orders");
+
+        cluster.assertRefused("topicExpand -t Orders", "--stop ends what is left");
+        cluster.run("topicExpand -t Orders --stop");
+
+        assertEquals(List.of(), cluster.plans("b"));
+    }
+
+    @Test
     void aMoveUsesTheNotesOfTheCommandThatWasFirst() {
         List<String> sent = cluster.send("Orders", 3);
 
