@@ -67,7 +67,8 @@ final class GroupInspector {
                 groups.locks().held(name),
                 rows,
                 pace != null && pace.isUsedUp(),
-                host.live().brokerPermission());
+                host.live().brokerPermission(),
+                stats.failures(name));
     }
 
     private GroupInspection.Member member(ConsumerMember member) {

@@ -29,6 +29,7 @@ public final class InspectFeature {
 
         var group = new GroupInspector(core, flow.reads(), stalls);
         var broker = new BrokerInspector(core, lag, growth);
+        lag.serveSummaries(core, new GroupSymptoms(core, flow.reads(), stalls)::of);
         host.serve(
                 INSPECT_GROUP,
                 (request, reply) -> {

@@ -13,6 +13,7 @@ import io.apogeemq.remoting.protocol.lag.GroupSummaries;
 import io.apogeemq.remoting.protocol.lag.GroupSummary;
 import io.apogeemq.remoting.protocol.lag.GroupSummary.Letters;
 import io.apogeemq.remoting.protocol.lag.Lag;
+import io.apogeemq.remoting.protocol.lag.Symptom;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.server.Reply;
@@ -23,6 +24,7 @@ import java.util.NavigableSet;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 
 /**
  * LIST_GROUP_SUMMARIES (30095): a row for each group of applications, so that a list of thousands
@@ -39,8 +41,13 @@ final class GroupSummaryRequests {
     private final TopicConfigs topics;
     private final MessageReads store;
     private final BrokerStats stats;
+    private final BiFunction<String, List<TopicLag>, List<Symptom>> symptoms;
 
-    GroupSummaryRequests(Core core, LagCalculator calculator) {
+    GroupSummaryRequests(
+            Core core,
+            LagCalculator calculator,
+            BiFunction<String, List<TopicLag>, List<Symptom>> symptoms) {
+        this.symptoms = symptoms;
         this.calculator = calculator;
         this.groups = core.groups();
         this.topics = core.topics().configs();
@@ -103,7 +110,8 @@ final class GroupSummaryRequests {
                 consumeTps,
                 lags.stream().anyMatch(TopicLag::isPaused),
                 members.isBroadcasting(),
-                deadLetters(group));
+                deadLetters(group),
+                symptoms.apply(group, lags));
     }
 
     /** They are all in the first queue. */

@@ -12,6 +12,7 @@ import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.QueueStanding;
 import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.pop.PopStanding;
+import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicConfig;
@@ -68,12 +69,14 @@ final class LagCalculator {
     private final PopFeature pops;
     private final Optional<WaitingRetries> retries;
     private final WantedMessages wanted;
+    private final BrokerStats stats;
     private final Map<Row, Pace> paces = new ConcurrentHashMap<>();
 
     /** @param retries of a master */
     LagCalculator(Core core, PopFeature pops, Optional<WaitingRetries> retries) {
         this.wanted = new WantedMessages(core);
         this.pops = pops;
+        this.stats = core.stats().counters();
         this.host = core.host();
         this.store = host.store();
         this.topics = core.topics().configs();
@@ -396,6 +399,13 @@ final class LagCalculator {
                                                     : it.lag().behind())
                             .sum();
             Lag sum = Lag.sum(queues.stream().map(QueueLag::lag));
+            // A failed message moves the offset too, so the pace would call that progress.
+            boolean isFailing =
+                    sum.behind() + waiting.orElse(0) > 0 && stats.failures(group).areNearlyAll();
+            OptionalLong catchUp =
+                    isFailing
+                            ? OptionalLong.of(Lag.NEVER)
+                            : catchUp(group, topic, sum, distance, isPaused);
             return new TopicLag(
                     group,
                     name,
@@ -407,7 +417,7 @@ final class LagCalculator {
                             unreadable(group, topic),
                             waiting,
                             hasTimes ? sum.oldestAgeMillis() : UNKNOWN,
-                            hasTimes ? catchUp(group, topic, sum, distance, isPaused) : UNKNOWN,
+                            hasTimes ? catchUp : UNKNOWN,
                             hasTimes ? retention(name, queues, sum) : UNKNOWN),
                     queues,
                     isPaused,

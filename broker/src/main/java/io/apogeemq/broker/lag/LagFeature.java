@@ -19,6 +19,7 @@ import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.protocol.lag.GetLagRequestHeader;
+import io.apogeemq.remoting.protocol.lag.Symptom;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
 import java.time.Duration;
 import java.util.List;
@@ -58,10 +59,19 @@ public final class LagFeature {
                 Permission.cluster(GET),
                 ADMIN,
                 ANY_ROLE);
+    }
 
-        var summaries = new GroupSummaryRequests(core, calculator);
-        host.serve(
-                LIST_GROUP_SUMMARIES, summaries::list, Permission.listing(GROUP), ADMIN, ANY_ROLE);
+    /** Serves the list of groups, with the symptoms that a later feature finds from a group's name and lag. */
+    public void serveSummaries(
+            Core core, BiFunction<String, List<TopicLag>, List<Symptom>> symptoms) {
+        var summaries = new GroupSummaryRequests(core, calculator, symptoms);
+        core.host()
+                .serve(
+                        LIST_GROUP_SUMMARIES,
+                        summaries::list,
+                        Permission.listing(GROUP),
+                        ADMIN,
+                        ANY_ROLE);
     }
 
     /**

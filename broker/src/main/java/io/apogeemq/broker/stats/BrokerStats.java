@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.protocol.admin.BrokerStatsData;
 import io.apogeemq.remoting.protocol.admin.BrokerStatsItem;
+import io.apogeemq.remoting.protocol.lag.Failures;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
@@ -18,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -221,6 +223,34 @@ public final class BrokerStats {
     public double consumeRate(String group, String topic) {
         Outflow outflow = outflowOrNull(group, topic);
         return outflow == null ? 0 : perSecond(outflow.traffic);
+    }
+
+    /** In the last minute, hour or day: the shortest of them with enough deliveries. */
+    public Failures failures(String group) {
+        Map<String, Outflow> topics = outByGroup.get(group);
+        if (topics == null
+                || topics.values().stream().allMatch(it -> it.sentBackOrNull() == null)) {
+            return Failures.NONE;
+        }
+        long now = clock.millis();
+        List<Function<Traffic, History.Growth>> spans =
+                List.of(
+                        it -> it.inMinute(History.MESSAGES, now),
+                        it -> it.inHour(History.MESSAGES, now),
+                        it -> it.inDay(History.MESSAGES, now));
+        for (var span : spans) {
+            long delivered = 0;
+            long failed = 0;
+            for (Outflow outflow : topics.values()) {
+                Traffic back = outflow.sentBackOrNull();
+                failed += back == null ? 0 : span.apply(back).amount();
+                delivered += span.apply(outflow.traffic).amount();
+            }
+            if (delivered >= Failures.ENOUGH) {
+                return new Failures(delivered, Math.min(failed, delivered));
+            }
+        }
+        return Failures.NONE;
     }
 
     /** Messages sent to a topic per second, over the last minute. */

@@ -5,6 +5,7 @@ import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
+import io.apogeemq.remoting.protocol.lag.GroupSummary;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * What one broker answered. Slaves are not asked for transactions. Immutable.
  *
  * @param declared the settings of its topics and groups, if there are masters to compare
+ * @param groups of a master; empty inside if it is RocketMQ's
  */
 record BrokerFacts(
         BrokerNode node,
@@ -23,7 +25,8 @@ record BrokerFacts(
         Asked<HaStatus> replication,
         Optional<Asked<OpenTransactionList>> transactions,
         Asked<BrokerInspection> inspection,
-        Optional<Asked<List<Setting>>> declared) {
+        Optional<Asked<List<Setting>>> declared,
+        Optional<Asked<Optional<List<GroupSummary>>>> groups) {
 
     About about() {
         return About.broker(node.brokerName(), node.address());

@@ -131,8 +131,9 @@ final class ClusterSurvey {
                 transactions
                         .filter(it -> hasOtherMasters)
                         .map(it -> it.then(() -> admin.growth().settings(address)));
+        var groups = transactions.map(it -> it.then(() -> admin.backlog().summaries(address)));
         return new BrokerFacts(
-                node, status, settings, replication, transactions, inspection, declared);
+                node, status, settings, replication, transactions, inspection, declared, groups);
     }
 
     private StatusRows status(String address) {

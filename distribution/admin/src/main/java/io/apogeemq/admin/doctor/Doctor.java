@@ -8,7 +8,7 @@ import io.apogeemq.client.connection.ClientConnections;
 import java.util.List;
 
 /**
- * Examines a cluster. The number of requests depends on the servers alone, not on topics or groups.
+ * Examines a cluster. No request is for a single topic or group.
  *
  * <p>Threads: safe for any thread but io threads; {@link #examine} waits for the servers.
  *
@@ -33,7 +33,8 @@ public final class Doctor {
                     new DiskSpace(),
                     new ExpiringMessages(),
                     new GrowingDeadLetters(),
-                    new OldTransactions());
+                    new OldTransactions(),
+                    new TroubledGroups());
 
     private final ClientConnections connections;
     private final Fanout fanout;

@@ -11,7 +11,6 @@ import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +33,7 @@ final class DifferentSubscriptions implements Check {
             Map<String, String> filters = new HashMap<>();
             subscriptions.stream()
                     .filter(it -> !TopicName.isRetry(it.topic()))
-                    .forEach(it -> filters.put(it.topic(), text(it)));
+                    .forEach(it -> filters.put(it.topic(), "'" + it.normalExpression() + "'"));
             return new Member(clientId, filters);
         }
     }
@@ -87,22 +86,6 @@ final class DifferentSubscriptions implements Check {
         }
         members.removeIf(it -> it.filters.isEmpty());
         return members;
-    }
-
-    /** The same for the same tags in any order. */
-    private static String text(SubscriptionData subscription) {
-        String expression = subscription.subString().strip();
-        if (!subscription.isTagType()) {
-            return "'" + expression + "'";
-        }
-        String tags =
-                Arrays.stream(expression.split("\\|\\|"))
-                        .map(String::strip)
-                        .filter(tag -> !tag.isEmpty())
-                        .distinct()
-                        .sorted()
-                        .collect(Collectors.joining(" || "));
-        return "'" + (tags.isEmpty() ? SubscriptionData.ALL : tags) + "'";
     }
 
     private static Finding.Builder filters(

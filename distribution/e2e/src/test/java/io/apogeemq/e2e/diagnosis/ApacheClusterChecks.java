@@ -52,7 +52,8 @@ public final class ApacheClusterChecks {
                         Kind.CERTIFICATE_EXPIRING,
                         Kind.MESSAGES_EXPIRING,
                         Kind.DEAD_LETTERS_GROWING,
-                        Kind.OLD_TRANSACTIONS),
+                        Kind.OLD_TRANSACTIONS,
+                        Kind.GROUP_IN_TROUBLE),
                 diagnosis.unchecked().get(1).kinds());
     }
 

@@ -22,6 +22,7 @@ import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.replication.BrokerGroup;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.lag.Lag;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.protocol.topic.TopicHeader;
@@ -32,6 +33,8 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -340,6 +343,58 @@ class DoctorTest {
 
         patient.createTopic("Invoices", 1);
         patient.consume("late", "Invoices", "*"); // it no longer wants the backlog
+        patient.examined();
+    }
+
+    @Test
+    void aListenerThatFailsOnEverythingIsCriticalUntilItsRetriesSucceed() {
+        servers.start(
+                "a", "messageDelayLevel=1s 1s 1s 1s 1s 1s 1s 1s 1s 1s 1s 1s 1s 1s 1s 1s 1s 1s");
+        patient.createTopic("Orders", 1);
+        patient.send("Orders", 40);
+        var isBroken = new AtomicBoolean(true);
+        var failures = new AtomicInteger();
+        patient.start(
+                patient.member("broken")
+                        .subscribe("Orders")
+                        .listener(
+                                message -> {
+                                    if (!isBroken.get()) {
+                                        return ConsumeResult.SUCCESS;
+                                    }
+                                    failures.incrementAndGet();
+                                    throw new IllegalStateException("no database");
+                                }));
+        patient.start(
+                patient.member("picky")
+                        .subscribe("Orders")
+                        .listener(
+                                message -> {
+                                    if (message.queueOffset() % 10 == 0
+                                            && message.reconsumeTimes() == 0) {
+                                        throw new IllegalStateException("not yet");
+                                    }
+                                    return ConsumeResult.SUCCESS;
+                                }));
+        Deadline.await(() -> failures.get() > 40, () -> "no retry");
+
+        assertEquals(5, patient.run("explainConsumer -g broken").exitCode());
+        assertSays(patient.found("broken", Kind.LISTENER_FAILS), "has failed on");
+        Diagnosis diagnosis = patient.examined(Kind.GROUP_IN_TROUBLE);
+        assertEquals(
+                List.of(About.group("broken")),
+                diagnosis.findings().stream().map(Finding::about).toList());
+        assertEquals(Verdict.CRITICAL, diagnosis.verdict());
+        String address = patient.admin().cluster().masters().get(0).address();
+        Deadline.await(
+                () ->
+                        patient.admin().backlog().onBroker(address, "broken", "").stream()
+                                .anyMatch(it -> it.lag().catchUpMillis().orElse(0) == Lag.NEVER),
+                () -> "it seems to catch up");
+        patient.explained("picky");
+
+        isBroken.set(false);
+        patient.explained("broken");
         patient.examined();
     }
 

@@ -4,10 +4,12 @@ import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.JsonValue;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A subscription to one topic: an expression, and for tags their names and hash codes.
@@ -29,6 +31,21 @@ public record SubscriptionData(
 
     /** Expression type of tag lists; the default. */
     public static final String TAG = "TAG";
+
+    /** The expression, and the same for the same tags in any order. */
+    public String normalExpression() {
+        if (!isTagType()) {
+            return subString.strip();
+        }
+        String tags =
+                Arrays.stream(subString.split("\\|\\|"))
+                        .map(String::strip)
+                        .filter(tag -> !tag.isEmpty())
+                        .distinct()
+                        .sorted()
+                        .collect(Collectors.joining(" || "));
+        return tags.isEmpty() ? ALL : tags;
+    }
 
     /** Expression type of SQL conditions on properties. */
     public static final String SQL92 = "SQL92";

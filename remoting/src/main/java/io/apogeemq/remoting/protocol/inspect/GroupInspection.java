@@ -5,6 +5,7 @@ import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
+import io.apogeemq.remoting.protocol.lag.Failures;
 import java.util.List;
 
 /**
@@ -22,7 +23,8 @@ public record GroupInspection(
         List<Lock> locks,
         List<Topic> topics,
         boolean isQuotaUsedUp,
-        int brokerPermission)
+        int brokerPermission,
+        Failures failures)
         implements JsonBody {
 
     /** @param silentMillis since its last heartbeat */
@@ -184,6 +186,24 @@ public record GroupInspection(
         }
     }
 
+    /** Without failures. */
+    public GroupInspection(
+            List<Member> members,
+            long connectedMillis,
+            List<Lock> locks,
+            List<Topic> topics,
+            boolean isQuotaUsedUp,
+            int brokerPermission) {
+        this(
+                members,
+                connectedMillis,
+                locks,
+                topics,
+                isQuotaUsedUp,
+                brokerPermission,
+                Failures.NONE);
+    }
+
     public GroupInspection {
         members = List.copyOf(members);
         locks = List.copyOf(locks);
@@ -198,7 +218,8 @@ public record GroupInspection(
                 in.arrayOrEmpty("locks").toObjects(Lock::read),
                 in.arrayOrEmpty("topics").toObjects(Topic::read),
                 in.booleanOr("quotaUsedUp", false),
-                in.requireInt("brokerPermission"));
+                in.requireInt("brokerPermission"),
+                new Failures(in.longOr("delivered", 0), in.longOr("failed", 0)));
     }
 
     @Override
@@ -210,6 +231,8 @@ public record GroupInspection(
                 .objects("topics", topics)
                 .member("quotaUsedUp", isQuotaUsedUp)
                 .member("brokerPermission", brokerPermission)
+                .member("delivered", failures.delivered())
+                .member("failed", failures.failed())
                 .endObject();
     }
 }

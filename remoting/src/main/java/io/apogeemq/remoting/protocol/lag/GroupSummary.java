@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  * @param members number of connected clients; empty if unknown
  * @param consumeTps messages delivered a second, over the last minute
  * @param isPaused whether it is paused in any topic
+ * @param symptoms the worst first
  */
 public record GroupSummary(
         String group,
@@ -23,11 +24,35 @@ public record GroupSummary(
         double consumeTps,
         boolean isPaused,
         boolean isBroadcasting,
-        Letters deadLetters)
+        Letters deadLetters,
+        List<Symptom> symptoms)
         implements JsonBody {
 
     public GroupSummary {
         topics = List.copyOf(topics);
+        symptoms = symptoms.stream().distinct().sorted().toList();
+    }
+
+    /** Without symptoms. */
+    public GroupSummary(
+            String group,
+            List<String> topics,
+            Lag lag,
+            OptionalLong members,
+            double consumeTps,
+            boolean isPaused,
+            boolean isBroadcasting,
+            Letters deadLetters) {
+        this(
+                group,
+                topics,
+                lag,
+                members,
+                consumeTps,
+                isPaused,
+                isBroadcasting,
+                deadLetters,
+                List.of());
     }
 
     /** The number of dead letters, and the store times of the first and the last. */
@@ -56,10 +81,13 @@ public record GroupSummary(
                 consumeTps + other.consumeTps,
                 isPaused || other.isPaused,
                 isBroadcasting || other.isBroadcasting,
-                deadLetters.plus(other.deadLetters));
+                deadLetters.plus(other.deadLetters),
+                Stream.concat(symptoms.stream(), other.symptoms.stream()).toList());
     }
 
     public static GroupSummary read(JsonObject in) {
+        List<String> named =
+                in.arrayOrEmpty("symptoms").toStrings(); // a later release may know more
         return new GroupSummary(
                 in.requireString("group"),
                 in.arrayOrEmpty("topics").toStrings(),
@@ -71,7 +99,8 @@ public record GroupSummary(
                 new Letters(
                         in.longOr("deadLetters", 0),
                         in.longOr("oldestDeadLetterMillis", 0),
-                        in.longOr("newestDeadLetterMillis", 0)));
+                        in.longOr("newestDeadLetterMillis", 0)),
+                Stream.of(Symptom.values()).filter(it -> named.contains(it.name())).toList());
     }
 
     @Override
@@ -85,6 +114,9 @@ public record GroupSummary(
         if (!deadLetters.equals(Letters.NONE)) {
             out.member("oldestDeadLetterMillis", deadLetters.oldestMillis)
                     .member("newestDeadLetterMillis", deadLetters.newestMillis);
+        }
+        if (!symptoms.isEmpty()) {
+            out.strings("symptoms", symptoms.stream().map(Symptom::name).toList());
         }
         out.endObject();
     }

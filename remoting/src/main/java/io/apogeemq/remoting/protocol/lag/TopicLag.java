@@ -52,6 +52,11 @@ public record TopicLag(
         return isFiltered ? Lag.of(queue.progress()) : queue.lag();
     }
 
+    /** Whether messages wait for their first attempt, or for another. */
+    public boolean hasUnfinished() {
+        return lag.behind() + lag.waitingRetries().orElse(0) > 0;
+    }
+
     public static TopicLag read(JsonObject in) {
         return new TopicLag(
                 in.requireString("group"),

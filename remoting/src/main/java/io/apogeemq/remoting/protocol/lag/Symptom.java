@@ -1,0 +1,15 @@
+package io.apogeemq.remoting.protocol.lag;
+
+/** What a broker sees to be wrong with a connected group, without asking its members. The worst come first. */
+public enum Symptom {
+    /** The group's settings forbid it to consume. */
+    DISABLED,
+    /** Nearly all that it gets comes back. */
+    FAILING,
+    DUPLICATE_IDS,
+    DIFFERENT_SUBSCRIPTIONS,
+    /** Messages wait in queues that it may not read. */
+    UNREADABLE,
+    /** An offset stands still while messages wait. */
+    STALLED
+}
