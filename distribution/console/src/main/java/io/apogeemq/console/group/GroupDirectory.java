@@ -134,7 +134,8 @@ public record GroupDirectory(List<GroupSummary> groups, List<String> problems, b
                             row.isPaused(),
                             row.isBroadcasting(),
                             new Letters(
-                                    count.messages(), count.oldestMillis(), count.newestMillis())));
+                                    count.messages(), count.oldestMillis(), count.newestMillis()),
+                            row.symptoms()));
         }
     }
 }

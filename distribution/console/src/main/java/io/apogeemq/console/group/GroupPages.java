@@ -158,7 +158,8 @@ public final class GroupPages {
                         listed.consumeTps(),
                         listed.isPaused(),
                         listed.isBroadcasting(),
-                        listed.deadLetters());
+                        listed.deadLetters(),
+                        listed.symptoms());
         List<Queue> queues =
                 topics.stream()
                         .flatMap(topic -> topic.queues().stream().map(it -> Queue.of(topic, it)))

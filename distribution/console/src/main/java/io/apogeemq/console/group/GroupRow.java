@@ -2,6 +2,7 @@ package io.apogeemq.console.group;
 
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.remoting.protocol.lag.GroupSummary;
+import io.apogeemq.remoting.protocol.lag.Symptom;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -15,7 +16,8 @@ public record GroupRow(
         @Doc("Since the oldest of them was stored") OptionalLong oldestAgeMillis,
         @Doc("Messages delivered a second, over the last minute") double consumeTps,
         OptionalLong waitingRetries,
-        long deadLetters) {
+        long deadLetters,
+        @Doc("What the brokers see to be wrong, the worst first") List<Symptom> symptoms) {
 
     /** Whether a group consumes. */
     public enum State {
@@ -37,7 +39,8 @@ public record GroupRow(
                 summary.lag().oldestAgeMillis(),
                 summary.consumeTps(),
                 summary.lag().waitingRetries(),
-                summary.deadLetters().count());
+                summary.deadLetters().count(),
+                summary.symptoms());
     }
 
     private static State state(GroupSummary summary) {

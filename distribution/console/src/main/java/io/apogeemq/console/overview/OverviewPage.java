@@ -1,7 +1,12 @@
 package io.apogeemq.console.overview;
 
 import io.apogeemq.admin.doctor.Doctor;
+import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Diagnosis;
+import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.finding.Findings;
+import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.console.api.Default;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.api.NoInput;
@@ -134,7 +139,26 @@ public final class OverviewPage {
                         history.points(range, System.currentTimeMillis())),
                 allGroups.problems().isEmpty() ? allTopics.problems() : allGroups.problems(),
                 isDenied,
-                isDenied ? Optional.empty() : diagnosis.soon());
+                isDenied
+                        ? Optional.empty()
+                        : diagnosis.soon().map(it -> it.plus(stopped(allGroups))));
+    }
+
+    /** The doctor leaves out groups without members, which explainConsumer finds critical if messages wait. */
+    private static Diagnosis stopped(GroupDirectory all) {
+        Findings findings = new Findings();
+        all.groups().stream()
+                .filter(it -> it.members().orElse(1) == 0 && Sampler.lag(it) > 0)
+                .sorted(Comparator.comparingLong(Sampler::lag).reversed())
+                .forEach(
+                        it ->
+                                findings.add(
+                                        Finding.of(
+                                                        Kind.NO_MEMBER,
+                                                        Severity.CRITICAL,
+                                                        About.group(it.group()))
+                                                .count("behind", Sampler.lag(it))));
+        return findings.diagnosis("");
     }
 
     private static List<Topic> busiest(List<Topic> all) {
