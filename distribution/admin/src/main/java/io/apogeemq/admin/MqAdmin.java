@@ -172,7 +172,7 @@ public final class MqAdmin {
         return INVALID_USAGE;
     }
 
-    private static Options withCommonOptions(Options own) {
+    static Options withCommonOptions(Options own) {
         Options options = new Options().addOptions(own);
         options.addOption(
                 OptionTexts.value(

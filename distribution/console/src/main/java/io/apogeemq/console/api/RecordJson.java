@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 
 /**
  * Writes a record as JSON, a member for each component. An empty optional is left out, bytes are
- * base64, and a {@link JsonBody} writes itself, as it does for {@code mqadmin --json}.
+ * base64, and a {@link JsonBody} writes itself, as it does for {@code mqadmin --output json}.
  */
 public final class RecordJson {
     private RecordJson() {}

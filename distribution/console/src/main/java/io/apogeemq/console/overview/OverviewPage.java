@@ -106,7 +106,7 @@ public final class OverviewPage {
                         NoInput.class,
                         JsonBody.class,
                         (call, none) -> diagnosis.get().json(call.ui().locale()))
-                .api("Check the cluster, with the answer of 'mqadmin doctor --json'");
+                .api("Check the cluster, with the answer of 'mqadmin doctor --output json'");
     }
 
     private Overview overview(Query query) {
