@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.TimerStats;
 import io.apogeemq.broker.delay.Timers;
+import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.stats.Rates;
 import io.apogeemq.common.concurrent.Clock;
@@ -36,6 +37,7 @@ import java.util.function.Supplier;
  * <p>Threads: any that may block on the disk.
  */
 final class RuntimeTable {
+    private static final Lasting<Long> START_MILLIS = new Lasting<>();
     private static final String VERSION_NAME = "V5_4_0"; // matches our protocol version
     private static final long KIB = 1024;
     private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB"};
@@ -48,7 +50,7 @@ final class RuntimeTable {
     private final long startedMillis;
 
     /**
-     * The uptime starts now.
+     * The uptime starts with the first role.
      *
      * @param timers of a master
      */
@@ -58,7 +60,7 @@ final class RuntimeTable {
         this.stats = core.stats().counters();
         this.timers = requireNonNull(timers, "timers");
         this.clock = core.host().clock();
-        this.startedMillis = clock.millis();
+        this.startedMillis = START_MILLIS.in(core.host(), clock::millis);
     }
 
     /** All rows. */

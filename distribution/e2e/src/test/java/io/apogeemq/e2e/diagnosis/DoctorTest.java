@@ -298,6 +298,23 @@ class DoctorTest {
     }
 
     @Test
+    void aPromotedSlaveReportsTheStartOfItsProcess() {
+        BrokerServer master = servers.startElected("a");
+        servers.awaitMaster(master, 0);
+        BrokerServer slave = servers.startElected("b");
+        servers.awaitSuccessor(master);
+        String started =
+                patient.admin().cluster().brokerStatus(slave.address()).get("bootTimestamp");
+
+        servers.stop("a");
+        servers.awaitMaster(slave, 0);
+
+        assertEquals(
+                started,
+                patient.admin().cluster().brokerStatus(slave.address()).get("bootTimestamp"));
+    }
+
+    @Test
     void theOddClockIsNamed() {
         servers.start("a", "brokerName=a");
         servers.setTime(System.currentTimeMillis() - Duration.ofSeconds(630).toMillis());
