@@ -20,6 +20,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -117,11 +118,28 @@ class DamagedFilesTest {
                 expectAll(store, MESSAGES + 1);
                 assertEquals(0, store.recordsScannedAtOpen(), "the stop was clean");
             }
-            if (wasThere && harm == Harm.OTHER_KIND) {
+            boolean isMissed = left == Left.CLEAN && Set.of("checkpoint", "queues").contains(name);
+            if (wasThere && (harm == Harm.OTHER_KIND || isMissed)) {
                 assertTrue(
                         log.warnings().stream().anyMatch(line -> line.contains(victim.toString())),
                         () -> "no warning names '" + victim + "': " + log.warnings());
             }
+        }
+    }
+
+    @Test
+    void warnsOfAListOfQueuesThatIsLostWithItsBackup() throws IOException {
+        Path root = storeLeft(Left.CLEAN);
+        Files.delete(root.resolve("queues"));
+        Files.delete(root.resolve("queues.bak"));
+
+        try (CapturedLog log = new CapturedLog();
+                MessageStore store = open(config(root))) {
+            expectAll(store, MESSAGES);
+            assertTrue(
+                    log.warnings().stream()
+                            .anyMatch(it -> it.contains("list of queues is missing")),
+                    () -> log.warnings().toString());
         }
     }
 

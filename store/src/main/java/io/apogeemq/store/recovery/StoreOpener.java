@@ -264,6 +264,7 @@ public final class StoreOpener {
                                 damage)
                         .open();
         boolean crashed = abortMarker.isPresent();
+        warnOfLostFiles(found, written, crashed);
         String pageCacheId = crashed ? abortMarker.pageCacheId() : registered.pageCacheId();
         boolean sameCache = PageCacheId.of(files, layout).isSameAs(pageCacheId);
         Plan plan = plan(segments, found, registered, crashed, sameCache);
@@ -313,6 +314,25 @@ public final class StoreOpener {
         }
         for (Path file : List.of(layout.checkpointFile(), layout.abortFile())) {
             Misplaced.makeRoomForFile(files, file);
+        }
+    }
+
+    /** Each of the two files shows that the other was written. A store of RocketMQ has neither of ours. */
+    private void warnOfLostFiles(
+            StoreCheckpoint.Found found, QueueRegistry.Content written, boolean crashed)
+            throws IOException {
+        if (!found.isOurs() && !found.wasChanged() && written.asOfPhysicalOffset() > 0) {
+            logger.warn(
+                    "checkpoint is missing or overwritten, the log is read instead file={}",
+                    layout.checkpointFile());
+        }
+        if (!crashed
+                && found.flushedOffset() > 0
+                && written.asOfPhysicalOffset() == 0
+                && !files.exists(layout.queuesFile())) {
+            logger.warn(
+                    "list of queues is missing, rebuilding it from the log file={}",
+                    layout.queuesFile());
         }
     }
 
