@@ -55,7 +55,7 @@ enum Mistake {
             Layout.Kind.SYNC_MASTER, "replication/Follower", "end > behind", "!WRONG && $0"),
     CONFIRMS_A_CHANGE_THAT_ONLY_IT_HAS(
             Layout.Kind.ELECTED,
-            "send/ChangeAcks",
+            "ack/ChangeAcks",
             "long end = store.offsets().max();",
             "$0 if (WRONG) return CompletableFuture.completedFuture(Optional.empty());"),
     IGNORES_ITS_EXPIRED_LEASE(
