@@ -22,12 +22,12 @@ class MistakesTest {
     private static final Map<Mistake, Long> HINTS =
             Map.of(
                     Mistake.REPORTS_WHAT_IS_NOT_FLUSHED, 12L,
-                    Mistake.TRUNCATES_BELOW_WHAT_IT_HAS_SHOWN, 21L,
+                    Mistake.TRUNCATES_BELOW_WHAT_IT_HAS_SHOWN, 6L,
                     Mistake.IGNORES_ITS_EXPIRED_LEASE, 23L,
-                    Mistake.APPENDS_AFTER_A_POWER_CUT_WITHOUT_FETCHING, 215L,
-                    Mistake.KEEPS_RECORDS_BEHIND_A_HOLE, 284L,
-                    Mistake.TRUNCATES_WHAT_WAS_CONFIRMED, 122L,
-                    Mistake.BEGINS_AN_EPOCH_BEFORE_THE_FLUSH, 34L);
+                    Mistake.APPENDS_AFTER_A_POWER_CUT_WITHOUT_FETCHING, 90L,
+                    Mistake.KEEPS_RECORDS_BEHIND_A_HOLE, 64L,
+                    Mistake.TRUNCATES_WHAT_WAS_CONFIRMED, 1234L,
+                    Mistake.BEGINS_AN_EPOCH_BEFORE_THE_FLUSH, 73L);
 
     @Test
     void everyMistakeBreaksAPromise(@TempDir Path directory) throws Exception {
