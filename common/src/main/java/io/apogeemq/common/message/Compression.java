@@ -57,11 +57,19 @@ public final class Compression {
         }
     }
 
-    /** Compresses the first {@code length} bytes to a zstd frame, without a copy of them. */
-    public static byte[] zstd(byte[] plain, int length, int level) {
-        byte[] frame = new byte[(int) Zstd.compressBound(length)];
-        long size = Zstd.compressByteArray(frame, 0, frame.length, plain, 0, length, level);
-        return Arrays.copyOf(frame, (int) size);
+    /** Compresses one array after the other to zstd frames, and allocates only those. Confined to one thread. */
+    public static final class ZstdFrames {
+        private byte[] room = new byte[0];
+
+        /** The frame of the first {@code length} bytes. */
+        public byte[] of(byte[] plain, int length, int level) {
+            int bound = (int) Zstd.compressBound(length);
+            if (room.length < bound) {
+                room = new byte[Math.max(bound, (int) Zstd.compressBound(plain.length))];
+            }
+            long size = Zstd.compressByteArray(room, 0, room.length, plain, 0, length, level);
+            return Arrays.copyOf(room, (int) size);
+        }
     }
 
     /**

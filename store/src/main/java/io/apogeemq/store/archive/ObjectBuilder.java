@@ -24,13 +24,23 @@ public final class ObjectBuilder {
     /** The fastest of zstd's ordinary levels: archiving competes with sends for the CPU. */
     private static final int ZSTD_LEVEL = 1;
 
+    /**
+     * For blocks after one that hardly shrank, as with compressed or encrypted bodies. It takes a third of the
+     * CPU time for them, and 2 % more space.
+     */
+    private static final int HASTY_LEVEL = -5;
+
+    private static final double HARDLY_SHRUNK = 0.8;
+
     private final String topic;
     private final RecordScanner scanner = new RecordScanner();
     private final RecordKeys keys = new RecordKeys();
+    private final Compression.ZstdFrames frames = new Compression.ZstdFrames();
     private final List<Block> blocks = new ArrayList<>();
     private final List<byte[]> stored = new ArrayList<>();
     private int[] keyHashes = new int[256];
     private int keyCount;
+    private int level = ZSTD_LEVEL;
     private long plainBytes;
     private long messages;
     private OpenBlock open = new OpenBlock(new byte[BLOCK_BYTES]);
@@ -114,7 +124,8 @@ public final class ObjectBuilder {
         if (open.length == 0) {
             return;
         }
-        byte[] bytes = Compression.zstd(open.records, open.length, ZSTD_LEVEL);
+        byte[] bytes = frames.of(open.records, open.length, level);
+        level = levelAfter(bytes.length);
         stored.add(bytes);
         blocks.add(
                 new Block(
@@ -130,6 +141,13 @@ public final class ObjectBuilder {
                         open.length,
                         IndexFormat.crcOf(bytes, 0, bytes.length)));
         open = new OpenBlock(open.records);
+    }
+
+    /** A small block says nothing about the bodies: it has few headers that resemble each other. */
+    private int levelAfter(int storedBytes) {
+        return open.length > BLOCK_BYTES / 2 && storedBytes > HARDLY_SHRUNK * open.length
+                ? HASTY_LEVEL
+                : ZSTD_LEVEL;
     }
 
     /** Size of the records so far. */

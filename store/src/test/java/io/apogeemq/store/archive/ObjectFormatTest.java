@@ -1,5 +1,6 @@
 package io.apogeemq.store.archive;
 
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -102,6 +103,31 @@ class ObjectFormatTest {
 
         assertEquals(2000, new ObjectReader(store).index(NAME).blocks().size());
         assertThrows(DamagedObject.class, () -> new ObjectReader(store).index("other"));
+    }
+
+    @Property(tries = 3)
+    void textAfterRandomBodiesShrinksAsItDoesAlone(@ForAll long seed) throws IOException {
+        var random = new Random(seed);
+        var mixed = new ObjectBuilder("T");
+        var alone = new ObjectBuilder("T");
+        for (int offset = 0; offset < 600; offset++) {
+            byte[] body = new byte[1000];
+            random.nextBytes(body);
+            mixed.add(ByteBuffer.wrap(record(0, offset, body)));
+        }
+        for (int offset = 0; offset < 600; offset++) {
+            String text =
+                    random.ints(40).mapToObj(it -> "{\"order\":" + it + '}').collect(joining());
+            byte[] record = record(1, offset, text.getBytes(StandardCharsets.US_ASCII));
+            mixed.add(ByteBuffer.wrap(record));
+            alone.add(ByteBuffer.wrap(record));
+        }
+
+        List<byte[]> parts = mixed.finish(NAME, "", "{}", List.of(600L, 600L));
+        List<byte[]> expected = alone.finish(NAME, "", "{}", List.of(0L, 600L));
+
+        assertArrayEquals(expected.get(expected.size() - 2), parts.get(parts.size() - 2));
+        assertEquals(mixed.plainBytes(), readAll(readerOf(joined(parts))).length);
     }
 
     @Example
