@@ -1,24 +1,22 @@
 package io.apogeemq.e2e.replication;
 
 import static io.apogeemq.e2e.replication.GrowingCluster.sorted;
-import static io.apogeemq.e2e.replication.GrowingCluster.to;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.client.error.ClientException;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
 import io.apogeemq.common.message.Message;
-import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.growth.TopicWork;
 import io.apogeemq.remoting.protocol.topic.TopicConfigList;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,31 +27,26 @@ import org.junit.jupiter.api.Test;
 /** {@code mqadmin brokerDrain}. */
 class BrokerDrainTest extends TwoBrokerFixture {
     private static final String DRAIN = "brokerDrain -b a";
-    private static final MessageQueue ON_A = new MessageQueue("Orders", "a", 0);
+    private static final String ACCEPTED = "accepted";
 
     @Test
     void takesLateSendsUntilTheyAreConsumedAndStaysClosedUntilStopped() {
-        try (Producer withOldRoute = cluster.producer()) {
-            withOldRoute.send(message("early").build(), to(ON_A));
-            cluster.runUntil("Step 4", DRAIN);
-            withOldRoute.send(message("late").build(), to(ON_A));
+        assertEquals(ACCEPTED, sendWithOldRoute("early"));
+        cluster.runUntil("Step 4", DRAIN);
+        assertEquals(ACCEPTED, sendWithOldRoute("late"));
 
-            assertEquals("a:R--:2/2 b:RW-:2/2", cluster.route("Orders"));
-            cluster.awaitStatus(DRAIN, "group 'G' has not consumed 2 messages of 'Orders'");
-            List<String> consumed = new ArrayList<>();
-            Deadline.await(
-                    () -> {
-                        consumed.addAll(cluster.consume("G", "Orders"));
-                        return consumed.equals(List.of("early", "late"));
-                    },
-                    consumed::toString);
-            assertTrue(cluster.run(DRAIN).contains("safe to stop"));
-            var refused =
-                    assertThrows(
-                            ClientException.class,
-                            () -> withOldRoute.send(message("refused").build(), to(ON_A)));
-            assertTrue(refused.getMessage().contains("brokerDrain"), refused::getMessage);
-        }
+        assertEquals("a:R--:2/2 b:RW-:2/2", cluster.route("Orders"));
+        cluster.awaitStatus(DRAIN, "group 'G' has not consumed 2 messages of 'Orders'");
+        List<String> consumed = new ArrayList<>();
+        Deadline.await(
+                () -> {
+                    consumed.addAll(cluster.consume("G", "Orders"));
+                    return consumed.equals(List.of("early", "late"));
+                },
+                consumed::toString);
+        assertTrue(cluster.run(DRAIN).contains("safe to stop"));
+        String refusal = sendWithOldRoute("refused");
+        assertTrue(refusal.contains("brokerDrain"), refusal);
 
         cluster.disturb("a");
         cluster.createTopic("a", "New", 1);
@@ -142,6 +135,19 @@ class BrokerDrainTest extends TwoBrokerFixture {
         cluster.assertRefused(DRAIN + " --to b", "is being drained");
         cluster.assertRefused(DRAIN + " --to a", "another broker");
         assertEquals(List.of(), cluster.plans("a"));
+    }
+
+    /** Without a producer, which would refresh its route after a second. */
+    private String sendWithOldRoute(String body) {
+        RemotingCommand send =
+                StateCalls.message("Orders", "", body.getBytes(StandardCharsets.UTF_8));
+        RemotingCommand answer =
+                cluster.admin().connections().call(cluster.master("a"), send, Deadline.LONG).join();
+        try {
+            return answer.code() == ResponseCode.SUCCESS ? ACCEPTED : answer.remark();
+        } finally {
+            answer.release();
+        }
     }
 
     private static Message.Builder message(String body) {

@@ -245,7 +245,7 @@ final class GrowingCluster implements AutoCloseable {
         return Producer.builder().nameServers(nameServers()).group("P").retries(0).build();
     }
 
-    static SendOptions to(MessageQueue queue) {
+    private static SendOptions to(MessageQueue queue) {
         return SendOptions.DEFAULT.withSelector((queues, message) -> queue);
     }
 

@@ -149,6 +149,11 @@ final class StateCalls implements AutoCloseable {
     }
 
     private static RemotingCommand message(String topic, String properties) {
+        return message(topic, properties, new byte[1]);
+    }
+
+    /** A send to queue 0. */
+    static RemotingCommand message(String topic, String properties, byte[] body) {
         var header =
                 new SendMessageRequestHeader(
                         "P",
@@ -164,8 +169,7 @@ final class StateCalls implements AutoCloseable {
                         SendMessageRequestHeader.NO_LIMIT,
                         false,
                         "");
-        return RemotingCommand.request(
-                RequestCode.SEND_MESSAGE_V2, header.asV2(properties), new byte[1]);
+        return RemotingCommand.request(RequestCode.SEND_MESSAGE_V2, header.asV2(properties), body);
     }
 
     private void succeed(String broker, RemotingCommand request) {
