@@ -64,6 +64,7 @@ final class BrokerHost {
     private int starts;
     private boolean hasLostPages;
     private boolean isStale;
+    private long spoiledUntil = -1;
 
     /** @param settings overrule the usual ones */
     BrokerHost(Timeline time, Network network, Layout layout, int number, String... settings) {
@@ -177,6 +178,19 @@ final class BrokerHost {
 
     void caughtUp() {
         isStale = false;
+    }
+
+    /** Makes the disk full or failing, until the broker is killed after this time. */
+    void spoilDisk(Consumer<SimulatedDisk> spoil, long nanos) {
+        if (!isDown) {
+            spoil.accept(disk);
+            spoiledUntil = Math.max(spoiledUntil, time.now() + nanos);
+            time.after(nanos, () -> kill(0));
+        }
+    }
+
+    boolean hadSpoiledDiskSince(long moment) {
+        return spoiledUntil >= moment;
     }
 
     boolean isDown() {

@@ -3,7 +3,6 @@ package io.apogeemq.simulation;
 import io.apogeemq.store.crash.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,8 +106,8 @@ final class Faults {
                             time.anyOf(servers()),
                             nanos);
             case RESET -> network.resetSome(broker.ip());
-            case FULL_DISK -> spoilDisk(broker, disk -> disk.setFull(true), nanos);
-            case FAILING_DISK -> spoilDisk(broker, SimulatedDisk::fail, nanos);
+            case FULL_DISK -> broker.spoilDisk(disk -> disk.setFull(true), nanos);
+            case FAILING_DISK -> broker.spoilDisk(SimulatedDisk::fail, nanos);
             case NEW_MASTER -> changeMaster(nanos);
             case CONTROLLER -> strikeController(nanos);
             case RETENTION -> operator.deleteExpired();
@@ -144,12 +143,6 @@ final class Faults {
     }
 
     /** The disk is repaired with a restart. */
-    private void spoilDisk(BrokerHost broker, Consumer<SimulatedDisk> spoil, long nanos) {
-        if (!broker.isDown()) {
-            spoil.accept(broker.disk());
-            time.after(nanos, () -> broker.kill(0));
-        }
-    }
 
     /** Another program takes the space and gives it back, while the broker runs. */
     private void fillDisk(SimulatedDisk disk, long nanos) {

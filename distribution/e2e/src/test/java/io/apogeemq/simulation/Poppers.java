@@ -171,7 +171,8 @@ final class Poppers {
                                                             ? PoppedMessage.allOf(
                                                                     response, BrokerHost.NAME)
                                                             : List.of();
-                                            long until = isFound ? received(popped, askedAt) : 0;
+                                            long until =
+                                                    isFound ? received(broker, popped, askedAt) : 0;
                                             process.after(
                                                     time.upTo(Timeline.SECOND / 2),
                                                     () -> {
@@ -182,7 +183,7 @@ final class Poppers {
                                         }));
     }
 
-    private long received(List<PoppedMessage> popped, long askedAt) {
+    private long received(BrokerHost from, List<PoppedMessage> popped, long askedAt) {
         List<String> names = popped.stream().map(it -> Reader.nameOf(it.message())).toList();
         log.info("popped group={} {}", group, names);
         names.stream()
@@ -190,6 +191,9 @@ final class Poppers {
                 .forEach(name -> repeats.merge(name, 1, Integer::sum));
         names.forEach(acknowledged::remove);
         long until = askedAt + SURELY_LEASED;
+        if (from.hadSpoiledDiskSince(askedAt)) {
+            return until; // the pop may be unrecorded, so the next master need not respect it
+        }
         if (order != Order.NONE && time.now() < until) {
             for (String name : order == Order.KEY ? names : names.subList(0, 1)) {
                 Long before = leasedUntil.put(lineOf(name), until);
