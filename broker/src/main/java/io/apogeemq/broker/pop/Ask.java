@@ -70,11 +70,12 @@ record Ask(
 
     boolean hasWork(PopQueue queue, MessageReads store) {
         if (isByKey() || queue.isByKey()) {
-            return queue.hasWorkByKey(
+            return KeyPops.hasWork(
+                            queue,
                             this,
                             store.minOffset(queue.topic(), queue.queueId()),
                             store.maxOffset(queue.topic(), queue.queueId()))
-                    || (isByKey() && queue.hasOutFor(attemptId));
+                    || (isByKey() && KeyPops.hasOutFor(queue, attemptId));
         }
         long next = queue.next(isOrderly);
         if (next == ConsumerOffsets.NO_OFFSET) {

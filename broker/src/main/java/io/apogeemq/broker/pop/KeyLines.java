@@ -81,10 +81,10 @@ final class KeyLines {
         byOffset.put(place.offset, place);
     }
 
-    /** Whether an earlier message of its key is open. */
-    boolean isBehind(long offset) {
-        Place place = byOffset.get(offset);
-        return place != null && place.before != null;
+    /** The state of a message that no consumer has any more: it waits if an earlier one of its key is open. */
+    static State returned(KeyLines linesOrNull, long offset) {
+        Place place = linesOrNull == null ? null : linesOrNull.byOffset.get(offset);
+        return place != null && place.before != null ? State.WAITING : State.READY;
     }
 
     void popped(long offset, long popTime) {

@@ -175,9 +175,9 @@ final class LeaseKeeper implements AutoCloseable {
         List<PopQueue> copiedFrom = new ArrayList<>();
         for (PopQueue queue : popped.watched()) {
             boolean isPulled = popped.isPulled(queue.owner().group(), queue.owner().topic());
-            List<PopQueue.Leased> ending = queue.expire(clock.millis(), isPulled, BATCH);
+            List<Leased> ending = queue.expire(clock.millis(), isPulled, BATCH);
             int left = 0;
-            for (PopQueue.Leased lease : ending) {
+            for (Leased lease : ending) {
                 boolean hasLeft = redelivery.sendOn(queue, lease, isPulled);
                 queue.end(lease.offset(), hasLeft);
                 left += hasLeft ? 1 : 0;
@@ -203,7 +203,7 @@ final class LeaseKeeper implements AutoCloseable {
         boolean hasCopied = false;
         for (ChannelQueue channel : channels.all()) {
             PopQueue queue = channel.queue();
-            for (PopQueue.Leased lease : queue.expire(clock.millis(), false, BATCH)) {
+            for (Leased lease : queue.expire(clock.millis(), false, BATCH)) {
                 boolean hasLeft = redelivery.sendOn(queue, lease, false);
                 queue.end(lease.offset(), hasLeft);
                 hasCopied |= hasLeft;

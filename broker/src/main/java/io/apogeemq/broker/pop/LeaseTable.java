@@ -139,9 +139,9 @@ final class LeaseTable implements StateTable {
     private boolean write(Collection<PopQueue> queues, boolean mayAppend) {
         List<StateEntry> entries = new ArrayList<>();
         List<OffsetRow> committed = new ArrayList<>();
-        Map<PopQueue, PopQueue.Row> changed = new LinkedHashMap<>();
+        Map<PopQueue, LeaseRow> changed = new LinkedHashMap<>();
         for (PopQueue queue : queues) {
-            Optional<PopQueue.Row> row = queue.takeChange();
+            Optional<LeaseRow> row = queue.takeChange();
             if (row.isEmpty()) {
                 continue;
             }

@@ -136,6 +136,11 @@ final class Leases {
         return counts[state.ordinal()];
     }
 
+    /** Whether no consumer has a message. */
+    boolean isNothingOut() {
+        return size == count(State.READY) + count(State.WAITING);
+    }
+
     /** Adds a lease behind all others, as {@link State#OUT}, and returns its index. */
     int add(long offset, Grant grant) {
         if (tail == states.length) {

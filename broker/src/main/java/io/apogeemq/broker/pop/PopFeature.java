@@ -283,7 +283,9 @@ public final class PopFeature {
                 .flatMap(
                         queue ->
                                 serving.map(it -> it.gate.lookAhead(queue.owner()))
-                                        .map(lookAhead -> queue.oldestKeyHolds(max, lookAhead)))
+                                        .map(
+                                                lookAhead ->
+                                                        KeyPops.oldestHolds(queue, max, lookAhead)))
                 .orElse(List.of());
     }
 

@@ -12,7 +12,6 @@ import io.apogeemq.common.budget.Holding;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.read.EntryFilter;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -37,17 +36,16 @@ import java.util.SortedMap;
  * </pre>
  *
  * <p>If the group is ordered by key, a message gets its lease when the {@link LookAhead} reads it, and is retried in
- * place like an orderly one.
+ * place like an orderly one. {@link KeyPops} has the steps of such pops, {@link Expiry} the rules for leases whose
+ * time is over, and {@link LeaseRow} the recorded form.
  *
  * <p>Threads: guarded by its monitor, which is not held while messages are read. So an ack in time always counts.
+ * Methods that use leases or offsets and are not synchronized need a caller that holds it.
  */
 final class PopQueue {
     /** In place of an offset: orderly leases are open, or the queue is closed. */
     static final long BLOCKED = -2;
 
-    private static final long MAX_HOLD_MILLIS = Duration.ofHours(3).toMillis();
-    private static final int FORMAT = 1;
-    private static final int FORMAT_WITH_PAGES = 2;
     private static final int CHARGE_STEP_BYTES = 4096;
     private static final int[] ALL_NEW = {};
 
@@ -60,37 +58,6 @@ final class PopQueue {
         /** The message is somebody else's, or nobody's. */
         STALE
     }
-
-    /** Why a lease ends. */
-    enum Outcome {
-        /** Its consumer has given it back, or it has none. */
-        RETURNED,
-        /** Its time is over, and its consumer may have dropped it unseen. No attempt is counted yet. */
-        LAPSED,
-        FAILED
-    }
-
-    /**
-     * A message that is leased again, or whose lease ends.
-     *
-     * @param failures those of the attempts that count towards a dead letter
-     * @param isInOrder whether a retry must come from its own queue
-     */
-    record Leased(
-            long offset,
-            int attempts,
-            int failures,
-            Grant grant,
-            Outcome outcome,
-            boolean isInOrder) {
-        boolean hasExpired() {
-            return outcome != Outcome.RETURNED;
-        }
-    }
-
-    /** The queue for the journal: no bytes if the committed offset tells all. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Row(OffsetRow.Cell committed, byte[] bytes, SortedMap<Long, byte[]> pages) {}
 
     private final PopTopic owner;
     private final TopicMark mark;
@@ -225,7 +192,7 @@ final class PopQueue {
         return attempts;
     }
 
-    private boolean followsReset(long from) {
+    boolean followsReset(long from) {
         if (offsets.isResetPending(owner.group(), topic, queueId)
                 && offsets.commit(owner.group(), topic, queueId, from) != CommitResult.STORED) {
             resets--; // it came while this queue was following it: follow again
@@ -273,7 +240,7 @@ final class PopQueue {
                 if (lines != null) {
                     lines.popped(leases.offset(index), grant.popTime());
                 }
-                taken.add(leased(index, 0, Outcome.RETURNED));
+                taken.add(Leased.of(leases, index, 0, Leased.Outcome.RETURNED, lines != null));
             }
         }
         firstDeadline = Math.min(firstDeadline, grant.deadline());
@@ -287,53 +254,33 @@ final class PopQueue {
         return lines != null;
     }
 
-    /**
-     * Begins or ends the order by key, as the group's attribute is now. Between it and the order of the queue, the
-     * switch waits until no consumer has a message.
-     *
-     * @return whether the pop may take messages
-     */
-    synchronized boolean adaptTo(Ask ask) {
-        if (!canAdaptTo(ask)) {
-            return false;
-        }
-        if (ask.isByKey() && lines == null) {
-            if (hasOrderlyLeases()) {
-                rewind();
-            }
-            beginLines();
-        } else if (!ask.isByKey() && lines != null) {
-            endLines();
-        }
-        return true;
+    Leases leases() {
+        return leases;
     }
 
-    private boolean canAdaptTo(Ask ask) {
-        follow();
-        boolean changesOrder =
-                ask.isByKey()
-                        ? lines == null && hasOrderlyLeases()
-                        : lines != null && ask.isOrderly();
-        return !isClosed && (!changesOrder || isNothingOut());
+    KeyLines linesOrNull() {
+        return lines;
     }
 
-    private boolean hasOrderlyLeases() {
+    /** Call when leases were added up to an offset. */
+    void advanceTo(long offset) {
+        next = offset;
+        settle();
+    }
+
+    boolean hasOrderlyLeases() {
         int first = leases.firstFrom(committed);
         return first != Leases.NONE && leases.grant(first).isOrderly();
     }
 
-    private boolean isNothingOut() {
-        return leases.size() == leases.count(State.READY) + leases.count(State.WAITING);
-    }
-
-    private void beginLines() {
+    void beginLines() {
         lines = new KeyLines(leases);
         pages = pages == null ? new LeasePages() : pages;
         leases.noteChangesIn(pages);
         notePages();
     }
 
-    private void endLines() {
+    void endLines() {
         lines.dissolve();
         lines = null;
         leases.noteChangesIn(null);
@@ -347,89 +294,11 @@ final class PopQueue {
         }
     }
 
-    /**
-     * Whether a pop would find something, if the group or this queue is ordered by key.
-     *
-     * @param end of the queue in the store
-     */
-    synchronized boolean hasWorkByKey(Ask ask, long begin, long end) {
-        if (!canAdaptTo(ask)) {
-            return false;
-        }
-        boolean isFull = ask.isByKey() && leases.count(State.WAITING) >= ask.lookAhead();
-        return leases.count(State.READY) > 0
-                || (!ask.isByKey() && leases.count(State.WAITING) > 0)
-                || (!isFull && (next == ConsumerOffsets.NO_OFFSET ? begin : next) < end);
-    }
-
-    synchronized boolean hasOutFor(String attemptId) {
-        return firstOutFor(attemptId, leases.first()) != Leases.NONE;
-    }
-
-    /** Takes back the messages of a pop whose answer seems to be lost. No attempt counts. */
-    synchronized void takeBackAttempt(String attemptId) {
-        for (int index = firstOutFor(attemptId, leases.first());
-                index != Leases.NONE;
-                index = firstOutFor(attemptId, leases.after(index))) {
-            takeBack(leases.offset(index), leases.grant(index).popTime());
-        }
-    }
-
-    private int firstOutFor(String attemptId, int from) {
-        int index = attemptId.isEmpty() || leases.count(State.OUT) == 0 ? Leases.NONE : from;
-        while (index != Leases.NONE
-                && !(leases.state(index) == State.OUT
-                        && attemptId.equals(leases.grant(index).attemptId()))) {
-            index = leases.after(index);
-        }
-        return index;
-    }
-
-    /** The offset of the first lease whose key has to be read; negative if there is none. */
-    synchronized long firstWithoutKey() {
-        return lines == null || lines.knowsAllKeys() ? -1 : leases.offset(lines.firstWithoutKey());
-    }
-
-    synchronized void setKey(long offset, long key) {
-        if (firstWithoutKey() == offset) {
-            lines.join(leases.find(offset), key);
-        }
-    }
-
     /** Ends the lease of a message that is no longer stored. */
     synchronized void forget(long offset) {
         follow();
         endLeases(offset, offset + 1);
         settle();
-    }
-
-    /** How many more keys to read for a pop: none if enough is ready. */
-    synchronized int roomAhead(int wanted, int lookAhead) {
-        return leases.count(State.READY) >= wanted ? 0 : lookAhead - leases.count(State.WAITING);
-    }
-
-    /**
-     * Puts messages that were read from {@link #next} on into the lines of their keys, as far as the look-ahead has room.
-     *
-     * @param end where the next read begins
-     * @return false if another pop was faster
-     */
-    synchronized boolean lineUp(long from, long[] found, long[] keys, long end, int lookAhead) {
-        if (next(false) != from || lines == null || !lines.knowsAllKeys() || !followsReset(from)) {
-            return false;
-        }
-        int taken = 0;
-        for (; taken < found.length && leases.count(State.WAITING) < lookAhead; taken++) {
-            lines.join(leases.addUnpopped(found[taken]), keys[taken]);
-        }
-        next = taken < found.length ? found[taken] : end;
-        settle();
-        return true;
-    }
-
-    synchronized List<KeyHold> oldestKeyHolds(int max, int lookAhead) {
-        follow();
-        return lines == null ? List.of() : lines.oldestHolds(max, lookAhead);
     }
 
     // ---- receipts
@@ -447,8 +316,8 @@ final class PopQueue {
                 grant.prefetcher().acknowledged();
             }
             if (lines != null
-                    ? leases.count(State.READY) > 0 || isNothingOut()
-                    : grant.isOrderly() && isNothingOut()) {
+                    ? leases.count(State.READY) > 0 || leases.isNothingOut()
+                    : grant.isOrderly() && leases.isNothingOut()) {
                 owner.offer(this);
             }
         }
@@ -470,7 +339,10 @@ final class PopQueue {
         long changedAt = Math.max(now, leases.changedAt(index));
         // The attempt of a ready message is counted already.
         boolean isFree = isGivenBack || leases.state(index) == State.READY;
-        State state = !isFree ? State.PUT_OFF : deadline > now ? State.GIVEN_BACK : returned(index);
+        State state =
+                !isFree
+                        ? State.PUT_OFF
+                        : deadline > now ? State.GIVEN_BACK : KeyLines.returned(lines, offset);
         leases.change(index, state, changedAt, deadline);
         firstDeadline = Math.min(firstDeadline, deadline);
         settle();
@@ -506,11 +378,6 @@ final class PopQueue {
                 : Validity.STALE;
     }
 
-    /** The state of a message that no consumer has any more. */
-    private State returned(int index) {
-        return lines != null && lines.isBehind(leases.offset(index)) ? State.WAITING : State.READY;
-    }
-
     // ---- the end of leases
 
     /**
@@ -526,77 +393,14 @@ final class PopQueue {
         if (now < firstDeadline && !(isPulled && leases.count(State.READY) > 0)) {
             return List.of();
         }
-        List<Leased> ending = new ArrayList<>();
         int ready = leases.count(State.READY);
-        firstDeadline = Long.MAX_VALUE;
-        for (int index = leases.first(); index != Leases.NONE; index = leases.after(index)) {
-            if (ending.size() == max) {
-                firstDeadline = now;
-                break;
-            }
-            boolean isReady = leases.state(index).recorded() == State.READY;
-            if (isReady ? isPulled : leases.deadline(index) <= now && !renews(index, now)) {
-                expireLease(index, isPulled, ending);
-            } else if (!isReady) {
-                firstDeadline = Math.min(firstDeadline, leases.deadline(index));
-            }
-        }
+        var expiry = new Expiry(leases, lines, orderly, now, isPulled);
+        firstDeadline = expiry.run(max);
+        isChanged |= expiry.hasChanged();
         if (leases.count(State.READY) > ready) {
             owner.offer(this);
         }
-        return ending;
-    }
-
-    private boolean renews(int index, long now) {
-        Grant grant = leases.grant(index);
-        boolean isHeld =
-                leases.state(index) == State.OUT
-                        && grant.holder() != null
-                        && grant.holder().isOpen()
-                        && now - grant.popTime() < MAX_HOLD_MILLIS;
-        if (isHeld) {
-            leases.setDeadline(index, now + grant.deadline() - grant.popTime());
-            isChanged = true;
-        }
-        return isHeld;
-    }
-
-    /** Of orderly messages only the first can become a dead letter: the others may not have had their turn. */
-    private void expireLease(int index, boolean isPulled, List<Leased> ending) {
-        Outcome outcome = outcome(index);
-        if (outcome == Outcome.LAPSED) {
-            leases.grant(index).prefetcher().lapsed();
-        }
-        if (outcome == Outcome.LAPSED && lines != null) { // there is no copy that could count it
-            boolean counts =
-                    Redelivery.countsLapse(
-                            leases.attempts(index),
-                            leases.grant(index).popTime(),
-                            leases.deadline(index));
-            outcome = counts ? Outcome.FAILED : Outcome.RETURNED;
-        }
-        if (outcome == Outcome.FAILED) {
-            leases.setAttempts(index, leases.attempts(index) + 1);
-        }
-        int failures = leases.attempts(index);
-        boolean mayLeave = outcome != Outcome.RETURNED;
-        if (leases.grant(index).isOrderly()) {
-            mayLeave &= index == leases.first();
-            failures = mayLeave ? orderly.fail(leases.offset(index)) : 0;
-        }
-        leases.setState(index, mayLeave || isPulled ? State.ENDING : returned(index));
-        if (mayLeave || isPulled) {
-            ending.add(leased(index, failures, outcome));
-        }
-        isChanged = true;
-    }
-
-    private Outcome outcome(int index) {
-        return switch (leases.state(index)) {
-            case OUT -> leases.grant(index).dropsExpired() ? Outcome.LAPSED : Outcome.FAILED;
-            case PUT_OFF -> Outcome.FAILED;
-            case GIVEN_BACK, READY, ENDING, WAITING -> Outcome.RETURNED;
-        };
+        return expiry.ending();
     }
 
     /** @param hasLeft whether the message is copied or gone; if not, it is popped from here again */
@@ -610,7 +414,7 @@ final class PopQueue {
         if (hasLeft) {
             remove(index);
         } else {
-            leases.setState(index, returned(index));
+            leases.setState(index, KeyLines.returned(lines, offset));
         }
         settle();
         if (wasOrderly || lines != null || !hasLeft) {
@@ -633,7 +437,7 @@ final class PopQueue {
     }
 
     /** Has all from the first open message on come again. */
-    private void rewind() {
+    void rewind() {
         endLeases(committed, next);
         next = committed;
         if (lines != null) {
@@ -696,7 +500,7 @@ final class PopQueue {
     // ---- the committed offset
 
     /** Follows what others have done to the committed offset. */
-    private void follow() {
+    void follow() {
         int resetsNow = offsets.resets(owner.group(), topic, queueId);
         long now = offsets.committed(owner.group(), topic, queueId);
         if (now == committed && resetsNow == resets) {
@@ -761,23 +565,10 @@ final class PopQueue {
         }
     }
 
-    private Leased leased(int index, int failures, Outcome outcome) {
-        return new Leased(
-                leases.offset(index),
-                leases.attempts(index),
-                failures,
-                leases.grant(index),
-                outcome,
-                lines != null || leases.grant(index).isOrderly());
-    }
-
     // ---- the journal
 
-    /**
-     * The queue, if it has changed since the last call: format, committed and next offset, attempt id, {@link Leases}.
-     * If it is ordered by key: format, committed and next offset, first offset and number of the leases in its pages.
-     */
-    synchronized Optional<Row> takeChange() {
+    /** The queue, if it has changed since the last call. */
+    synchronized Optional<LeaseRow> takeChange() {
         follow();
         if (!isChanged) {
             return Optional.empty();
@@ -786,25 +577,17 @@ final class PopQueue {
         var cell =
                 new OffsetRow.Cell(
                         queueId, committed, offsets.isResetPending(owner.group(), topic, queueId));
-        var out = new Varints.Writer();
-        if (leases.size() > 0 && lines != null) {
-            out.put(FORMAT_WITH_PAGES).put(committed).put(next);
-            out.put(leases.offset(leases.first())).put(leases.size());
-        } else if (leases.size() > 0) {
-            out.put(FORMAT).put(committed).put(next).put(leases.grant(leases.first()).attemptId());
-            leases.write(out);
-        }
         return Optional.of(
-                new Row(
+                new LeaseRow(
                         cell,
-                        out.toBytes(),
+                        LeaseRow.encode(committed, next, leases, lines != null),
                         pages == null
                                 ? Collections.emptySortedMap()
                                 : pages.take(leases, lines != null)));
     }
 
     /** The last change did not reach the journal. */
-    synchronized void keepChange(Row row) {
+    synchronized void keepChange(LeaseRow row) {
         if (pages != null) {
             pages.noteUnrecorded(row.pages());
         }
@@ -836,7 +619,15 @@ final class PopQueue {
             pages = new LeasePages();
             pages.noteAgain(recordedPages);
         }
-        boolean isIntact = read(new Varints.Reader(row), recordedPages);
+        Optional<LeaseRow.Head> head = LeaseRow.decode(row, recordedPages, leases);
+        boolean isIntact = head.isPresent();
+        if (isIntact) {
+            committed = head.get().committed();
+            next = head.get().next();
+            if (head.get().isByKey()) {
+                beginLines();
+            }
+        }
         if (!isIntact || next > end || offsets.isResetPending(owner.group(), topic, queueId)) {
             endLeases(0, Long.MAX_VALUE);
             committed = ConsumerOffsets.NO_OFFSET;
@@ -846,31 +637,6 @@ final class PopQueue {
         follow();
         noteChange();
         return isIntact;
-    }
-
-    private boolean read(Varints.Reader in, SortedMap<Long, byte[]> recordedPages) {
-        try {
-            long format = in.next();
-            if (format != FORMAT && format != FORMAT_WITH_PAGES) {
-                return false;
-            }
-            committed = in.next();
-            next = in.next();
-            if (format == FORMAT) {
-                leases.read(in, in.nextText());
-            } else {
-                recordedPages.values().forEach(page -> leases.read(new Varints.Reader(page), ""));
-                endLeases(0, in.next());
-                endLeases(next, Long.MAX_VALUE);
-                if (leases.size() != in.next()) { // a missing page would skip its messages
-                    return false;
-                }
-                beginLines();
-            }
-            return committed >= 0 && committed <= next && leases.firstFrom(next) == Leases.NONE;
-        } catch (RuntimeException e) { // whatever the damage, the answer is the same
-            return false;
-        }
     }
 
     /** Empty while the committed offset tells all. */

@@ -84,7 +84,7 @@ final class Redelivery {
      *
      * @param isPulled whether retries go to the retry topic that the group pulls
      */
-    boolean sendOn(PopQueue queue, PopQueue.Leased lease, boolean isPulled) {
+    boolean sendOn(PopQueue queue, Leased lease, boolean isPulled) {
         expired.add(lease.hasExpired() ? 1 : 0);
         try {
             ReadResult result = store.read(OneMessage.at(queue, lease.offset()));
@@ -108,8 +108,7 @@ final class Redelivery {
         }
     }
 
-    private boolean sendOn(
-            PopQueue queue, SourceRecord message, PopQueue.Leased lease, boolean isPulled) {
+    private boolean sendOn(PopQueue queue, SourceRecord message, Leased lease, boolean isPulled) {
         PopTopic popped = queue.owner();
         SubscriptionGroupConfig group = groups.findOrNull(popped.group());
         // A topic that is closed may be on its way to another broker, with the offset but not with
@@ -155,8 +154,8 @@ final class Redelivery {
      * The first lapse counts, so that the consumer can tell a repeat. Of the others one in each period does: a backlog
      * uses up no attempts, and a message that hangs every listener still ends as a dead letter.
      */
-    private boolean countsLapse(SourceRecord message, PopQueue.Leased lease) {
-        return lease.outcome() == PopQueue.Outcome.LAPSED
+    private boolean countsLapse(SourceRecord message, Leased lease) {
+        return lease.outcome() == Leased.Outcome.LAPSED
                 && countsLapse(message.reconsumeTimes(), message.storeTimestamp(), clock.millis());
     }
 
@@ -164,7 +163,7 @@ final class Redelivery {
         return attempts == 0 || fromMillis / LAPSE_PERIOD_MILLIS < toMillis / LAPSE_PERIOD_MILLIS;
     }
 
-    private boolean isDead(SubscriptionGroupConfig group, PopQueue.Leased lease, int failures) {
+    private boolean isDead(SubscriptionGroupConfig group, Leased lease, int failures) {
         return lease.grant().dropsExpired()
                 ? failures > Math.max(PUSH_CONSUMER_RETRIES, group.retryMaxTimes())
                 : rules.isDead(group, failures - 1, 0, -1);
@@ -174,7 +173,7 @@ final class Redelivery {
             PopTopic popped,
             SubscriptionGroupConfig group,
             SourceRecord message,
-            PopQueue.Leased lease,
+            Leased lease,
             int attempts) {
         created(Returns.retryTopic(group)); // a redrive names it
         boolean isStored =
@@ -194,7 +193,7 @@ final class Redelivery {
         return isStored;
     }
 
-    private static Copy withPopTime(Copy copy, PopQueue.Leased lease) {
+    private static Copy withPopTime(Copy copy, Leased lease) {
         if (!lease.hasExpired() || !copy.source().property(PropertyKeys.FIRST_POP_TIME).isEmpty()) {
             return copy;
         }

@@ -148,7 +148,7 @@ final class Round {
 
     /** Also with a full answer: a new group begins in all queues at once, and the next pop must be woken. */
     private void visit(PopQueue queue) {
-        if ((ask.isByKey() || queue.isByKey()) && !queue.adaptTo(ask)) {
+        if ((ask.isByKey() || queue.isByKey()) && !KeyPops.adapt(queue, ask)) {
             return;
         }
         if (ask.isByKey()) {
@@ -185,7 +185,7 @@ final class Round {
         if (queue.next(false) == ConsumerOffsets.NO_OFFSET) {
             start(queue);
         }
-        queue.takeBackAttempt(ask.attemptId());
+        KeyPops.takeBackAttempt(queue, ask.attemptId());
         if (room() > 0) {
             var ahead = new LookAhead(store, ask, queue, this::isLeftOut, this::readOrAwait);
             ahead.run(room(), maxNew);
@@ -199,7 +199,7 @@ final class Round {
         long next = queue.next(false);
         long end = store.maxOffset(queue.topic(), queue.queueId());
         rest += next < 0 ? 0 : Math.max(0, end - next);
-        if (records.messages() > 0 && queue.hasWorkByKey(ask, end, end)) {
+        if (records.messages() > 0 && KeyPops.hasWork(queue, ask, end, end)) {
             queue.owner().offer(queue);
         }
     }
@@ -337,8 +337,8 @@ final class Round {
 
     private void takeReturned(PopQueue queue) {
         long popTime = records.grant().popTime();
-        List<PopQueue.Leased> leased = queue.leaseAgain(records.grant(), room(), MAX_SPAN);
-        List<PopQueue.Leased> taken = new ArrayList<>();
+        List<Leased> leased = queue.leaseAgain(records.grant(), room(), MAX_SPAN);
+        List<Leased> taken = new ArrayList<>();
         List<MappedSlice> slices = new ArrayList<>();
         int index = 0;
         try {
@@ -371,8 +371,8 @@ final class Round {
                 boolean isNew = ask.isByKey() && taken.stream().allMatch(it -> it.attempts() == 0);
                 records.add(
                         queue,
-                        taken.stream().mapToLong(PopQueue.Leased::offset).toArray(),
-                        isNew ? null : taken.stream().mapToInt(PopQueue.Leased::attempts).toArray(),
+                        taken.stream().mapToLong(Leased::offset).toArray(),
+                        isNew ? null : taken.stream().mapToInt(Leased::attempts).toArray(),
                         slices);
             }
         }
