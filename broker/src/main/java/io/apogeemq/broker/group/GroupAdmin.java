@@ -170,10 +170,7 @@ final class GroupAdmin {
                             problem -> {
                                 throw RequestRefused.invalid(problem);
                             });
-            group.attributes().forEach(GroupAdmin::requireValidQuota);
-            group.attributes().forEach(GroupAdmin::requireValidForLite);
-            group.attributes().forEach(GroupAdmin::requireValidFactor);
-            group.attributes().forEach(GroupAdmin::requireValidOrder);
+            group.attributes().forEach(GroupAdmin::requireValid);
         }
         List<SubscriptionGroupConfig> updated =
                 wanted.stream().map(this::applyAttributeChanges).toList();
@@ -202,50 +199,25 @@ final class GroupAdmin {
         return wanted.toBuilder().attributes(attributes).build();
     }
 
-    private static void requireValidOrder(String signedKey, String value) {
+    private static void requireValid(String signedKey, String value) {
         String key = signedKey.startsWith("+") ? signedKey.substring(1) : signedKey;
-        if (key.equals(KeyOrder.ATTRIBUTE) && !value.equals(KeyOrder.VALUE)) {
-            throw RequestRefused.invalid(
-                    "group attribute 'order' can only be 'key'; remove it with '-order'");
-        }
-    }
-
-    private static void requireValidForLite(String signedKey, String value) {
-        String key = signedKey.startsWith("+") ? signedKey.substring(1) : signedKey;
-        LiteAttributes.problem(key, value)
-                .ifPresent(
-                        problem -> {
-                            throw RequestRefused.invalid(
-                                    "group attribute '" + key + "' " + problem);
-                        });
-    }
-
-    private static void requireValidQuota(String signedKey, String value) {
-        String key = signedKey.startsWith("+") ? signedKey.substring(1) : signedKey;
-        if (!key.startsWith("quota.")) {
-            return;
-        }
-        Optional<String> problem =
-                Quota.ATTRIBUTES.contains(key)
-                        ? Quota.problem(key, value)
-                        : Optional.of(
-                                "is not known; known are " + String.join(", ", Quota.ATTRIBUTES));
+        Optional<String> problem = problem(key, value);
         if (problem.isPresent()) {
             throw RequestRefused.invalid("group attribute '" + key + "' " + problem.get());
         }
     }
 
-    private static void requireValidFactor(String signedKey, String value) {
-        boolean isSet =
-                signedKey.equals(Priority.FACTOR) || signedKey.equals('+' + Priority.FACTOR);
-        if (isSet && Priority.factor(value).isEmpty()) {
-            throw RequestRefused.invalid(
-                    "group attribute '"
-                            + Priority.FACTOR
-                            + "' is '"
-                            + value
-                            + "', expected a percentage from 0 to 100");
+    private static Optional<String> problem(String key, String value) {
+        if (Quota.ATTRIBUTES.contains(key)) {
+            return Quota.problem(key, value);
+        } else if (key.startsWith("quota.")) {
+            return Optional.of("is not known; known are " + String.join(", ", Quota.ATTRIBUTES));
+        } else if (key.equals(KeyOrder.ATTRIBUTE) && !value.equals(KeyOrder.VALUE)) {
+            return Optional.of("can only be 'key'; remove it with '-order'");
+        } else if (key.equals(Priority.FACTOR) && Priority.factor(value).isEmpty()) {
+            return Optional.of("is '" + value + "', expected a percentage from 0 to 100");
         }
+        return LiteAttributes.problem(key, value);
     }
 
     /** Handles GET_SUBSCRIPTIONGROUP_CONFIG (352). */
