@@ -50,6 +50,7 @@ final class LightSends {
         if (!send.properties.namesLightQueues() || !LightQueues.mayHaveThem(topic)) {
             return;
         }
+        // These are the properties of the request. BatchRewrite or PackedSend checks each message.
         if (send.isBatch()) {
             throw IllegalMessage.lightQueuesInBatch();
         }

@@ -2,14 +2,11 @@ package io.apogeemq.broker.send;
 
 import io.apogeemq.broker.flow.SendRequests;
 import io.apogeemq.common.message.BatchDecoder;
-import io.apogeemq.common.message.ByteSearch;
 import io.apogeemq.common.message.PackedBatch;
-import io.apogeemq.common.message.PropertyKeys;
-import io.apogeemq.common.message.PropertyScanner;
 import io.apogeemq.common.message.RecordFormatException;
 import io.apogeemq.common.message.SysFlag;
+import io.apogeemq.store.commitlog.LightQueues;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 
 /**
  * A batch for a packed topic, which is stored as it came. Its messages are only counted: that proves it
@@ -18,11 +15,6 @@ import java.nio.charset.StandardCharsets;
  * <p>Errors: {@link RequestRefused}.
  */
 final class PackedSend {
-
-    private static final byte[] LIGHT_QUEUES =
-            PropertyKeys.INNER_MULTI_DISPATCH.getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] LITE_TOPIC =
-            PropertyKeys.LITE_TOPIC.getBytes(StandardCharsets.US_ASCII);
 
     private PackedSend() {}
 
@@ -43,9 +35,7 @@ final class PackedSend {
         int messages;
         try {
             int limit = Math.min(maxPlainBytes, PackedBatch.maxPlainBytes(body.remaining()));
-            ByteBuffer plain = PackedBatch.plain(send.header.sysFlag(), body, limit);
-            messages = PackedBatch.count(plain);
-            refuseLightQueues(plain);
+            messages = checkAndCount(PackedBatch.plain(send.header.sysFlag(), body, limit));
         } catch (RecordFormatException e) {
             throw IllegalMessage.badBatch(e.getMessage());
         }
@@ -62,21 +52,14 @@ final class PackedSend {
         return messages;
     }
 
-    /** Hot: both names have a 'P', which the usual properties lack, so most take one quick pass. */
-    private static void refuseLightQueues(ByteBuffer plain) {
-        BatchDecoder batch = new BatchDecoder(plain);
-        while (batch.next()) {
-            int at = batch.propertiesPosition();
-            int length = batch.propertiesLength();
-            if (ByteSearch.first(plain, at, at + length, (byte) 'P') < at + length
-                    && (has(plain, at, length, LIGHT_QUEUES)
-                            || has(plain, at, length, LITE_TOPIC))) {
+    private static int checkAndCount(ByteBuffer plain) {
+        int messages = 0;
+        for (var batch = new BatchDecoder(plain); batch.next(); messages++) {
+            if (LightQueues.areNamedIn(
+                    plain, batch.propertiesPosition(), batch.propertiesLength())) {
                 throw IllegalMessage.lightQueuesInBatch();
             }
         }
-    }
-
-    private static boolean has(ByteBuffer text, int at, int length, byte[] name) {
-        return PropertyScanner.find(text, at, length, name) != PropertyScanner.NOT_FOUND;
+        return PackedBatch.requirePossible(messages);
     }
 }

@@ -65,9 +65,15 @@ public final class PackedBatch {
     public static int count(ByteBuffer plain) {
         int count = 0;
         for (int at = plain.position(); at < plain.limit(); at += BatchDecoder.sizeAt(plain, at)) {
-            if (++count > MAX_MESSAGES) {
-                throw refused("has more than " + MAX_MESSAGES + " messages; split it");
-            }
+            count++;
+        }
+        return requirePossible(count);
+    }
+
+    /** Returns a number of messages if one record can hold that many. */
+    public static int requirePossible(int count) {
+        if (count > MAX_MESSAGES) {
+            throw refused("has more than " + MAX_MESSAGES + " messages; split it");
         }
         if (count == 0) {
             throw refused("has no messages");

@@ -1,5 +1,6 @@
 package io.apogeemq.store.commitlog;
 
+import io.apogeemq.common.message.ByteSearch;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.PropertyScanner;
@@ -7,6 +8,7 @@ import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.BatchCheck;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -59,6 +61,17 @@ public final class LightQueues {
     public static String parentOf(String queue, String topic) {
         String named = LightQueueName.parentIn(queue);
         return named.isEmpty() ? topic : named;
+    }
+
+    /**
+     * Whether encoded properties ask for light queues. Hot: both names have a 'P', which the usual
+     * properties lack, so most take one quick pass.
+     */
+    public static boolean areNamedIn(ByteBuffer text, int at, int length) {
+        return ByteSearch.first(text, at, at + length, (byte) 'P') < at + length
+                && (PropertyScanner.find(text, at, length, QUEUES) != PropertyScanner.NOT_FOUND
+                        || PropertyScanner.find(text, at, length, CHANNEL)
+                                != PropertyScanner.NOT_FOUND);
     }
 
     /** The light queues of the record in the scanner. */
