@@ -242,10 +242,23 @@ public final class BrokerFixture implements AutoCloseable {
 
     /** Creates a topic as an administrator does. */
     public Answer createTopic(String topic, int queues, int perm) {
+        return createTopic(topic, queues, perm, "");
+    }
+
+    public Answer createTopic(String topic, int queues, int perm, String attributes) {
         return call(
                 RequestCode.UPDATE_AND_CREATE_TOPIC,
                 new CreateTopicRequestHeader(
-                        topic, "TBW102", queues, queues, perm, "SINGLE_TAG", 0, false, "", false));
+                        topic,
+                        "TBW102",
+                        queues,
+                        queues,
+                        perm,
+                        "SINGLE_TAG",
+                        0,
+                        false,
+                        attributes,
+                        false));
     }
 
     /** The header of a send, as clients build it. */

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,24 +125,7 @@ class LightQueueRequestsTest {
                         "\2TRAN_MSG\1true\2PGROUP\1P")) {
             assertEquals(MESSAGE_ILLEGAL, broker.send("Home", 0, "__LITE_TOPIC\1a" + more).code());
         }
-        call(
-                RequestCode.UPDATE_AND_CREATE_TOPIC,
-                "topic",
-                "Packed",
-                "defaultTopic",
-                "TBW102",
-                "readQueueNums",
-                "1",
-                "writeQueueNums",
-                "1",
-                "perm",
-                "6",
-                "topicFilterType",
-                "SINGLE_TAG",
-                "order",
-                "false",
-                "attributes",
-                "+queue.type=BatchCQ");
+        broker.createTopic("Packed", 1, 6, "+queue.type=BatchCQ");
         for (String topic : List.of("Home", "Packed")) {
             var lite = MessageProperties.EMPTY.with("__LITE_TOPIC", "a");
             Answer batch = broker.call(Appends.batch(topic, lite));
@@ -170,24 +154,7 @@ class LightQueueRequestsTest {
     void entersNeitherARetryNorARepeat() {
         start();
         String properties = "UNIQ_KEY\1id\2INNER_MULTI_DISPATCH\1" + QUEUE;
-        call(
-                RequestCode.UPDATE_AND_CREATE_TOPIC,
-                "topic",
-                "Once",
-                "defaultTopic",
-                "TBW102",
-                "readQueueNums",
-                "1",
-                "writeQueueNums",
-                "1",
-                "perm",
-                "6",
-                "topicFilterType",
-                "SINGLE_TAG",
-                "order",
-                "false",
-                "attributes",
-                "+dedup.window=10m");
+        broker.createTopic("Once", 1, 6, "+dedup.window=10m");
         broker.send("Once", 0, properties);
         assertEquals(SUCCESS, broker.send("Once", 0, properties).code());
         MessageExt message = broker.pullStored(QUEUE, 0, 0).messages().get(0);
@@ -301,57 +268,39 @@ class LightQueueRequestsTest {
     }
 
     private Answer commit(String group, long offset) {
-        return call(
-                RequestCode.UPDATE_CONSUMER_OFFSET,
-                "consumerGroup",
-                group,
-                "topic",
-                QUEUE,
-                "queueId",
-                0,
-                "commitOffset",
-                offset);
+        return broker.call(
+                atQueue(RequestCode.UPDATE_CONSUMER_OFFSET, group, QUEUE, "commitOffset", offset));
     }
 
     private Answer committed(String group) {
-        return call(
-                RequestCode.QUERY_CONSUMER_OFFSET,
-                "consumerGroup",
-                group,
-                "topic",
-                QUEUE,
-                "queueId",
-                0,
-                "setZeroIfNotFound",
-                false);
+        return broker.call(
+                atQueue(
+                        RequestCode.QUERY_CONSUMER_OFFSET,
+                        group,
+                        QUEUE,
+                        "setZeroIfNotFound",
+                        false));
     }
 
     private Answer receipt(int code, PoppedMessage popped) {
-        return call(
-                code,
-                "consumerGroup",
-                "Shared",
-                "topic",
-                QUEUE,
-                "queueId",
-                0,
-                "extraInfo",
-                popped.receipt().text(),
-                "offset",
-                popped.receipt().queueOffset(),
-                "invisibleTime",
-                0);
+        return broker.call(
+                atQueue(
+                        code,
+                        "Shared",
+                        QUEUE,
+                        "extraInfo",
+                        popped.receipt().text(),
+                        "offset",
+                        popped.receipt().queueOffset(),
+                        "invisibleTime",
+                        0));
     }
 
     private static RemotingCommand pull(String group, String queue, long offset, long waitMillis) {
-        return request(
+        return atQueue(
                 RequestCode.PULL_MESSAGE,
-                "consumerGroup",
                 group,
-                "topic",
                 queue,
-                "queueId",
-                0,
                 "queueOffset",
                 offset,
                 "maxMsgNums",
@@ -369,14 +318,10 @@ class LightQueueRequestsTest {
     }
 
     private static RemotingCommand pop(String group, String queue, long waitMillis) {
-        return request(
+        return atQueue(
                 RequestCode.POP_MESSAGE,
-                "consumerGroup",
                 group,
-                "topic",
                 queue,
-                "queueId",
-                0,
                 "maxMsgNums",
                 32,
                 "invisibleTime",
@@ -401,6 +346,11 @@ class LightQueueRequestsTest {
 
     private Answer call(int code, Object... fields) {
         return broker.call(request(code, fields));
+    }
+
+    private static RemotingCommand atQueue(int code, String group, String queue, Object... more) {
+        Stream<Object> place = Stream.of("consumerGroup", group, "topic", queue, "queueId", 0);
+        return request(code, Stream.concat(place, Stream.of(more)).toArray());
     }
 
     private static RemotingCommand request(int code, Object... fields) {

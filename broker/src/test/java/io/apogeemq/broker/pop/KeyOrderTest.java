@@ -1,6 +1,7 @@
 package io.apogeemq.broker.pop;
 
 import static io.apogeemq.broker.pop.Popper.bodies;
+import static io.apogeemq.broker.pop.Popper.counted;
 import static io.apogeemq.remoting.code.ResponseCode.RECEIPT_EXPIRED;
 import static io.apogeemq.remoting.code.ResponseCode.SUCCESS;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -29,28 +30,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Groups with {@code order=key}. The first character of a body is its key; "-" stands for none. */
-class KeyOrderTest {
-    private static BrokerFixture broker;
-
-    @BeforeAll
-    static void start(@TempDir Path directory) {
-        broker = new BrokerFixture(directory);
-    }
-
-    @AfterAll
-    static void stop() {
-        broker.close();
-    }
-
+class KeyOrderTest extends WithOneBroker {
     @Test
     void onlyMessagesOfOneKeyWaitForEachOther() {
         Popper group = keyed(broker, "Keys", "a1", "a2", "b1", "-1", "-2", "b2", "c1");
@@ -221,19 +207,7 @@ class KeyOrderTest {
     @Test
     void inAPriorityTopicUrgentLevelsComeFirstAndEachHasItsOwnKeys() {
         Popper group = keyed(broker, "Ranked");
-        var levels =
-                new CreateTopicRequestHeader(
-                        "Ranked",
-                        "TBW102",
-                        2,
-                        2,
-                        6,
-                        "SINGLE_TAG",
-                        0,
-                        false,
-                        "+message.type=PRIORITY",
-                        false);
-        assertEquals(SUCCESS, broker.call(RequestCode.UPDATE_AND_CREATE_TOPIC, levels).code());
+        assertEquals(SUCCESS, broker.createTopic("Ranked", 2, 6, "+message.type=PRIORITY").code());
         group.send(0, "low1", "low2");
         group.send(1, "high1", "high2");
 
@@ -398,15 +372,5 @@ class KeyOrderTest {
                     body.startsWith("-") ? "" : "__SHARDINGKEY\u0001" + body.charAt(0) + '\u0002',
                     body);
         }
-    }
-
-    private static String counted(List<PoppedMessage> popped) {
-        return popped.stream()
-                .map(
-                        it ->
-                                new String(it.message().body(), UTF_8)
-                                        + ':'
-                                        + it.message().reconsumeTimes())
-                .collect(Collectors.joining(" "));
     }
 }

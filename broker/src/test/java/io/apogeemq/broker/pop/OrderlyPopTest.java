@@ -2,6 +2,7 @@ package io.apogeemq.broker.pop;
 
 import static io.apogeemq.broker.pop.Popper.HOUR;
 import static io.apogeemq.broker.pop.Popper.bodies;
+import static io.apogeemq.broker.pop.Popper.counted;
 import static io.apogeemq.remoting.code.ResponseCode.RECEIPT_EXPIRED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -10,26 +11,11 @@ import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an orderly group gets again. Messages and counts are those that Apache's broker 5.5.1 gives. */
-class OrderlyPopTest {
-    private static BrokerFixture broker;
-
-    @BeforeAll
-    static void start(@TempDir Path directory) {
-        broker = new BrokerFixture(directory);
-    }
-
-    @AfterAll
-    static void stop() {
-        broker.close();
-    }
-
+class OrderlyPopTest extends WithOneBroker {
     @Test
     void allFromTheFirstOpenMessageComesAgainWhenTheTimeEnds() {
         Popper group = Popper.of(broker, "Expiry", 1);
@@ -135,15 +121,5 @@ class OrderlyPopTest {
 
     private static void endTime() {
         broker.skip(Duration.ofHours(2));
-    }
-
-    private static String counted(List<PoppedMessage> popped) {
-        List<String> bodies = bodies(popped);
-        return String.join(
-                " ",
-                IntStream.range(0, popped.size())
-                        .mapToObj(
-                                i -> bodies.get(i) + ':' + popped.get(i).message().reconsumeTimes())
-                        .toList());
     }
 }

@@ -33,27 +33,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What administrators see of a group that pops, and do to it. Each test has a topic and a group of its own. */
-class PopOperationsTest {
-    private static BrokerFixture broker;
-
-    @BeforeAll
-    static void start(@TempDir Path directory) {
-        broker = new BrokerFixture(directory);
-    }
-
-    @AfterAll
-    static void stop() {
-        broker.close();
-    }
-
+class PopOperationsTest extends WithOneBroker {
     @Test
     void lagCountsLeasesAndRetriesButNotWhatIsAcknowledgedBehindThem() {
         Popper group = Popper.of(broker, "Lag", 1);

@@ -30,7 +30,6 @@ import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -40,25 +39,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Pops, receipts and retries, over the wire. Each test has a topic and a group of its own. */
-class PopTest {
-    private static BrokerFixture broker;
-
-    @BeforeAll
-    static void start(@TempDir Path directory) {
-        broker = new BrokerFixture(directory);
-    }
-
-    @AfterAll
-    static void stop() {
-        broker.close();
-    }
-
+class PopTest extends WithOneBroker {
     @Test
     void leasesMessagesOfAllQueuesAndCommitsUpToTheFirstOpenOne() {
         Popper group = Popper.of(broker, "Plain", 2);

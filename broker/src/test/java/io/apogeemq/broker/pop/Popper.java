@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A group that pops one topic of a broker, with raw requests. */
@@ -126,6 +127,18 @@ record Popper(BrokerFixture broker, String group, String topic) {
         return popped.stream()
                 .map(it -> new String(it.message().body(), StandardCharsets.UTF_8))
                 .toList();
+    }
+
+    /** Each body with its count of earlier deliveries. */
+    static String counted(List<PoppedMessage> popped) {
+        return popped.stream()
+                .map(PoppedMessage::message)
+                .map(
+                        it ->
+                                new String(it.body(), StandardCharsets.UTF_8)
+                                        + ':'
+                                        + it.reconsumeTimes())
+                .collect(Collectors.joining(" "));
     }
 
     /** The response code; an expired receipt is reported. */
