@@ -29,6 +29,9 @@ import java.util.stream.Stream;
  * <p>Threads: guarded by the monitor of the {@link LiteGroup}.
  */
 final class Subscribers {
+    /** Of one client. Its whole set is changed under the monitor, for which pops and the dispatch thread wait. */
+    static final int MAX_CHANNELS = 100_000;
+
     private static final int MAX_CLIENT_ID_CHARS = 255;
 
     private final LiteGroup group;
@@ -151,6 +154,9 @@ final class Subscribers {
                             + ", see its attribute "
                             + LiteAttributes.CLIENT_QUOTA);
         }
+        if (subscriber.channels.size() + more > MAX_CHANNELS) {
+            throw tooMany("a client may have " + MAX_CHANNELS + "; spread them over more clients");
+        }
         if (more > 0 && ofBroker.get() + more > maxOfBroker) {
             throw tooMany("this broker takes " + maxOfBroker + ", see maxLiteSubscriptionCount");
         }
@@ -162,7 +168,7 @@ final class Subscribers {
         }
     }
 
-    private static RequestRefused tooMany(String why) {
+    static RequestRefused tooMany(String why) {
         return new RequestRefused(
                 ResponseCode.LITE_SUBSCRIPTION_QUOTA_EXCEEDED,
                 "too many subscriptions to lite topics: " + why);

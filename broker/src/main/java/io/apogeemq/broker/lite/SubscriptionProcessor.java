@@ -56,6 +56,11 @@ final class SubscriptionProcessor implements RequestProcessor {
         if (changes.isEmpty()) {
             throw RequestRefused.invalid("the request has no subscription");
         }
+        if (changes.stream().mapToInt(it -> it.liteTopics().size()).sum()
+                > Subscribers.MAX_CHANNELS) {
+            throw Subscribers.tooMany(
+                    "a request may name " + Subscribers.MAX_CHANNELS + "; send fewer");
+        }
         changes.forEach(this::requireValid);
         for (LiteSubscription change : changes) {
             groups.admit(change.group(), change.topic(), reply)

@@ -31,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -252,6 +253,27 @@ class LiteTopicsTest {
     private static String poppedFrom(LiteClient client, OffsetOption option) {
         client.succeed(client.subscription(PARTIAL_ADD, Optional.of(option), "a"));
         return text(client.pop());
+    }
+
+    @Test
+    void aClientAndARequestHaveAtMostAHundredThousandChannels(@TempDir Path directory) {
+        String[] names =
+                IntStream.rangeClosed(0, 100_000)
+                        .mapToObj(Integer::toString)
+                        .toArray(String[]::new);
+        String[] most = Arrays.copyOf(names, 100_000);
+        int tooMany = ResponseCode.LITE_SUBSCRIPTION_QUOTA_EXCEEDED;
+        try (var own = new BrokerFixture(directory)) {
+            LiteClient client =
+                    client(own, "Huge", "first").create(LiteAttributes.CLIENT_QUOTA, "200000");
+
+            assertEquals(tooMany, client.change(PARTIAL_REMOVE, names));
+            client.subscribe(most);
+            assertEquals(tooMany, client.change(PARTIAL_ADD, "more"));
+
+            most[0] = "instead";
+            assertEquals(ResponseCode.SUCCESS, client.change(COMPLETE_ADD, most));
+        }
     }
 
     @Test
