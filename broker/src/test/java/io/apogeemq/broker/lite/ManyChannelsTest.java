@@ -11,6 +11,7 @@ import io.apogeemq.remoting.protocol.lite.PoppedLiteMessage;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +58,7 @@ class ManyChannelsTest {
             for (String group : List.of("Other", "Another")) { // two rounds of writing files
                 client.succeed(LiteClient.bindGroup(group, "T"));
                 await().atMost(LiteClient.PATIENCE)
+                        .ignoreException(NoSuchFileException.class) // while it is replaced
                         .until(
                                 () ->
                                         Files.readString(file(directory, "subscriptionGroup.json"))
