@@ -6,11 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.broker.BrokerFixture;
-import io.apogeemq.common.message.BatchEncoder;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
-import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.store.RefusingFiles;
 import io.apogeemq.store.archive.ObjectIndex;
 import java.io.IOException;
@@ -127,24 +124,8 @@ class ArchiveWriterTest {
     void keepsTheBatchesOfAPackedTopicWhole() throws IOException {
         start();
         broker.create("P", 1, LONG + ",+queue.type=BatchCQ");
-        var header =
-                new SendMessageRequestHeader(
-                        "PG",
-                        "P",
-                        "TBW102",
-                        4,
-                        0,
-                        0,
-                        1,
-                        0,
-                        0,
-                        false,
-                        SendMessageRequestHeader.NO_LIMIT,
-                        true,
-                        "brk-a");
-        byte[] batch = BatchEncoder.encode(Collections.nCopies(10, Message.of("P", new byte[5])));
         for (int i = 0; i < 3; i++) {
-            succeeds(BrokerFixture.get(broker.fixture.sendAsync(header, "", batch)));
+            broker.sendBatch("P", Collections.nCopies(10, Message.of("P", new byte[5])));
         }
         broker.send("P", 0, 1, 5);
 

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.message.BatchEncoder;
+import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PackedBatch;
 import io.apogeemq.common.message.RecordDecoder;
@@ -13,6 +15,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.protocol.admin.ArchiveChangeHeader;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
+import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.remoting.protocol.topic.CreateTopicRequestHeader;
 import io.apogeemq.store.archive.FolderStore;
 import io.apogeemq.store.archive.FoundChain;
@@ -32,12 +35,12 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 /** A broker that archives to a folder at once, and checks its retention ten times a second. */
-final class ArchivingBroker implements AutoCloseable {
+public final class ArchivingBroker implements AutoCloseable {
 
-    final BrokerFixture fixture;
+    public final BrokerFixture fixture;
     private final Path archive;
 
-    ArchivingBroker(Path store, Path archive, String... settings) {
+    public ArchivingBroker(Path store, Path archive, String... settings) {
         this(StoreFiles.onDisk(), store, archive, settings);
     }
 
@@ -72,7 +75,7 @@ final class ArchivingBroker implements AutoCloseable {
         assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
     }
 
-    void create(String topic, int queues, String attributes) {
+    public void create(String topic, int queues, String attributes) {
         succeeds(
                 fixture.call(
                         RequestCode.UPDATE_AND_CREATE_TOPIC,
@@ -102,6 +105,38 @@ final class ArchivingBroker implements AutoCloseable {
             last = sent.number("queueOffset");
         }
         fixture.awaitVisible(topic, queueId, last + 1);
+    }
+
+    void sendBatch(String topic, List<Message> batch) {
+        var header =
+                new SendMessageRequestHeader(
+                        "PG",
+                        topic,
+                        "TBW102",
+                        4,
+                        0,
+                        0,
+                        1,
+                        0,
+                        0,
+                        false,
+                        SendMessageRequestHeader.NO_LIMIT,
+                        true,
+                        "brk-a");
+        succeeds(BrokerFixture.get(fixture.sendAsync(header, "", BatchEncoder.encode(batch))));
+    }
+
+    /** Leaves all that was sent so far in the archive alone. Needs {@code fileReservedTime=1}. */
+    public void deleteLog() {
+        long end = Long.parseLong(fixture.status().get("commitLogMaxOffset"));
+        create("Filler", 1, "");
+        send("Filler", 0, 3, 400_000);
+        fixture.skip(Duration.ofHours(2));
+        until(
+                () -> {
+                    fixture.call(RequestCode.DELETE_EXPIRED_COMMITLOG, CommandHeader.EMPTY);
+                    return logStart() >= end;
+                });
     }
 
     ArchiveStatus status() {
