@@ -6,6 +6,7 @@ import io.apogeemq.broker.group.ConsumerMember;
 import io.apogeemq.broker.pop.KeyHold;
 import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.redelivery.SourceRecord;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.access.Rights;
@@ -73,7 +74,13 @@ final class HeldKeys {
     private String key(Found at) {
         var request =
                 new ReadRequest(at.topic, at.queueId, at.hold.queueOffset(), 1, 1, EntryFilter.ALL);
-        if (!(host.store().read(request) instanceof ReadResult.Found found)) {
+        ReadResult result;
+        try {
+            result = host.store().read(request);
+        } catch (MqException e) {
+            return ""; // it is in the archive, for which an inspection does not wait
+        }
+        if (!(result instanceof ReadResult.Found found)) {
             return "";
         }
         try (found) {

@@ -5,10 +5,14 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.read.ArchiveNotReady;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -27,11 +31,17 @@ final class LeaseKeeper implements AutoCloseable {
     private static final long EXPIRY_NANOS = Duration.ofMillis(100).toNanos();
     private static final long RECORD_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** After this wait for the archive, a message is not copied, but comes again from its queue. */
+    private static final long FETCH_NANOS = Duration.ofSeconds(10).toNanos();
+
     /** Copies between two looks at the orderly pops. */
     private static final int BATCH = 256;
 
     /** @param then is told whether the leases are in the log */
     private record Recording(List<PopQueue> queues, Consumer<Boolean> then) {}
+
+    /** Leases whose time is over, and the first of which waits for its message from the archive. */
+    private record Postponed(List<Leased> leases, CompletableFuture<?> fetched, long untilNanos) {}
 
     private final FeatureHost host;
     private final MessageStore store;
@@ -49,6 +59,7 @@ final class LeaseKeeper implements AutoCloseable {
     private volatile boolean isClosed;
 
     // confined to pop
+    private final Map<PopQueue, Postponed> postponed = new HashMap<>();
     private long expiryDueNanos;
     private long recordDueNanos;
 
@@ -173,15 +184,28 @@ final class LeaseKeeper implements AutoCloseable {
         }
         expireChannels();
         List<PopQueue> copiedFrom = new ArrayList<>();
-        for (PopQueue queue : popped.watched()) {
-            boolean isPulled = popped.isPulled(queue.owner().group(), queue.owner().topic());
-            List<Leased> ending = queue.expire(clock.millis(), isPulled, BATCH);
-            int left = 0;
-            for (Leased lease : ending) {
-                boolean hasLeft = redelivery.sendOn(queue, lease, isPulled);
-                queue.end(lease.offset(), hasLeft);
-                left += hasLeft ? 1 : 0;
+        List<PopQueue> watched = popped.watched();
+        postponed.keySet().retainAll(watched);
+        for (PopQueue queue : watched) {
+            Postponed before = postponed.get(queue);
+            if (before != null
+                    && !before.fetched.isDone()
+                    && clock.nanoTime() - before.untilNanos < 0) {
+                continue;
             }
+            postponed.remove(queue);
+            boolean isPulled = popped.isPulled(queue.owner().group(), queue.owner().topic());
+            List<Leased> ending =
+                    before == null
+                            ? queue.expire(clock.millis(), isPulled, BATCH)
+                            : before.leases.stream()
+                                    .filter(it -> queue.isEnding(it.offset()))
+                                    .toList();
+            boolean mayWait =
+                    before == null
+                            || (before.fetched.isDone()
+                                    && !before.fetched.isCompletedExceptionally());
+            int left = end(queue, ending, isPulled, mayWait);
             if (left > 0) {
                 copiedFrom.add(queue);
             }
@@ -198,13 +222,34 @@ final class LeaseKeeper implements AutoCloseable {
         }
     }
 
+    /** Returns how many messages have left the queue. */
+    private int end(PopQueue queue, List<Leased> ending, boolean isPulled, boolean mayWait) {
+        int left = 0;
+        for (int i = 0; i < ending.size(); i++) {
+            try {
+                boolean hasLeft = redelivery.sendOn(queue, ending.get(i), isPulled, mayWait);
+                queue.end(ending.get(i).offset(), hasLeft);
+                left += hasLeft ? 1 : 0;
+            } catch (ArchiveNotReady e) {
+                postponed.put(
+                        queue,
+                        new Postponed(
+                                ending.subList(i, ending.size()),
+                                e.fetched(),
+                                clock.nanoTime() + FETCH_NANOS));
+                break;
+            }
+        }
+        return left;
+    }
+
     /** Channels have no retry topic: a message leaves only as a dead letter. */
     private void expireChannels() {
         boolean hasCopied = false;
         for (ChannelQueue channel : channels.all()) {
             PopQueue queue = channel.queue();
             for (Leased lease : queue.expire(clock.millis(), false, BATCH)) {
-                boolean hasLeft = redelivery.sendOn(queue, lease, false);
+                boolean hasLeft = redelivery.sendOn(queue, lease, false, false);
                 queue.end(lease.offset(), hasLeft);
                 hasCopied |= hasLeft;
                 recordAsked();

@@ -79,6 +79,7 @@ final class PopQueue {
     private boolean isChanged;
     private boolean isWatched;
     private boolean isClosed;
+    private long awaitedSinceMillis; // 0 unless ranked pops wait for the archive
 
     PopQueue(PopTopic owner, TopicMark mark, int queueId, ConsumerOffsets offsets) {
         this.owner = owner;
@@ -132,6 +133,16 @@ final class PopQueue {
     synchronized long next(boolean isOrderly) {
         follow();
         return isClosed || (isOrderly && leases.size() > 0) ? BLOCKED : next;
+    }
+
+    /** Notes that a ranked pop lacks the next message, and returns for how many milliseconds pops have done so. */
+    synchronized long noteAwaited(long now) {
+        awaitedSinceMillis = awaitedSinceMillis == 0 ? now : awaitedSinceMillis;
+        return now - awaitedSinceMillis;
+    }
+
+    synchronized void noteArrived() {
+        awaitedSinceMillis = 0;
     }
 
     /** Gives a group without an offset its first one. */
@@ -420,6 +431,13 @@ final class PopQueue {
         if (wasOrderly || lines != null || !hasLeft) {
             owner.offer(this);
         }
+    }
+
+    /** Whether a lease that {@link #expire} has returned is still to be ended. A reset drops it. */
+    synchronized boolean isEnding(long offset) {
+        follow();
+        int index = leases.find(offset);
+        return index != Leases.NONE && leases.state(index) == State.ENDING;
     }
 
     /**

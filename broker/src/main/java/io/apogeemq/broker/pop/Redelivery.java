@@ -80,12 +80,18 @@ final class Redelivery {
     }
 
     /**
-     * Whether the message has left its queue: it is copied, no longer stored, or another group's. Never throws.
+     * Whether the message has left its queue: it is copied, no longer stored, or another group's.
      *
      * @param isPulled whether retries go to the retry topic that the group pulls
+     * @throws ArchiveNotReady only if it {@code mayWait}: call again when the message is fetched
      */
-    boolean sendOn(PopQueue queue, Leased lease, boolean isPulled) {
+    boolean sendOn(PopQueue queue, Leased lease, boolean isPulled, boolean mayWait) {
+        boolean hasLeft = copy(queue, lease, isPulled, mayWait);
         expired.add(lease.hasExpired() ? 1 : 0);
+        return hasLeft;
+    }
+
+    private boolean copy(PopQueue queue, Leased lease, boolean isPulled, boolean mayWait) {
         try {
             ReadResult result = store.read(OneMessage.at(queue, lease.offset()));
             if (!(result instanceof ReadResult.Found found)) {
@@ -101,6 +107,9 @@ final class Redelivery {
                         || sendOn(queue, message, lease, isPulled);
             }
         } catch (ArchiveNotReady e) {
+            if (mayWait) {
+                throw e;
+            }
             return false; // it comes again from its queue
         } catch (RuntimeException e) { // the boundary of one message
             warn(queue.owner(), e.toString());

@@ -25,6 +25,9 @@ final class Round {
     /** Of the offsets in one run, which batches of acknowledgements name by bits. */
     private static final int MAX_SPAN = 1024;
 
+    /** For so long an urgent message that is on its way from the archive keeps back the less urgent ones. */
+    private static final long URGENT_FETCH_MILLIS = 1000;
+
     private final MessageReads store;
     private final Ask ask;
     private final PoppedRecords records;
@@ -39,6 +42,7 @@ final class Round {
     private boolean hasPassedMessages;
     private boolean awaitsRepair;
     private CompletableFuture<?> fetched; // null unless a queue waits for the archive
+    private boolean isFetching; // of the last queue in order
     private boolean hasLeftUrgent;
 
     /** @param maxNew how many more leases the limits allow */
@@ -108,7 +112,15 @@ final class Round {
      */
     void takeInOrder(List<PopQueue> mostUrgentFirst) {
         for (PopQueue queue : mostUrgentFirst) {
+            isFetching = false;
             visit(queue);
+            if (records.has(queue)) {
+                queue.noteArrived();
+            }
+            if (isFetching && queue.noteAwaited(records.grant().popTime()) < URGENT_FETCH_MILLIS) {
+                hasLeftUrgent = true;
+                fetched = fetched.exceptionally(failure -> null); // then the others get their turn
+            }
             hasLeftUrgent |=
                     hasSkippedCold
                             || hasPassedMessages
@@ -270,11 +282,12 @@ final class Round {
         }
     }
 
-    /** A queue whose messages are on their way from the archive keeps back no other. */
+    /** A queue whose messages are on their way from the archive keeps back no other, unless it is more urgent. */
     private ReadResult readOrAwait(ReadRequest read) {
         try {
             return store.read(read);
         } catch (ArchiveNotReady e) {
+            isFetching |= !e.fetched().isCompletedExceptionally();
             fetched = fetched == null || fetched.isCompletedExceptionally() ? e.fetched() : fetched;
         } catch (MqException e) { // a damaged block
             fetched = fetched == null ? CompletableFuture.failedFuture(e) : fetched;
