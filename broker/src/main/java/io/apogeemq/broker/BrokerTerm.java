@@ -159,7 +159,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             var core = new Core(host, state, stats, topics, groups, offsets, replication.acks());
 
             // Messages
-            var archive = new ArchiveFeature(core);
+            var archive = new ArchiveFeature(core, site::lastSwitch);
             new ArchiveReadFeature(core, archive);
             new LockFeature(core);
             delays = new DelayFeature(core, config.store(), config.timers(), config.send());

@@ -22,15 +22,22 @@ final class Archive {
     final ChainTable chains;
     final DetachedStore objects;
     final ObjectReader reader;
+    final Takeovers takeovers;
     final Problems problems;
 
     private final Set<String> foundFolders = ConcurrentHashMap.newKeySet();
 
-    Archive(String place, String prefix, ChainTable chains, DetachedStore objects) {
+    Archive(
+            String place,
+            String prefix,
+            ChainTable chains,
+            DetachedStore objects,
+            Takeovers takeovers) {
         this.place = place;
         this.prefix = prefix;
         this.chains = chains;
         this.objects = objects;
+        this.takeovers = takeovers;
         this.reader = new ObjectReader(objects);
         this.problems = new Problems(objects::isClosed);
     }

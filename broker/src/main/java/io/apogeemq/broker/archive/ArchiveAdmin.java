@@ -234,6 +234,7 @@ final class ArchiveAdmin {
                     ResponseCode.SERVICE_NOT_AVAILABLE,
                     "the other replicas have not confirmed this broker's log yet, try again");
         }
+        archive.takeovers.requireNone();
         if (foreign.find().stream().noneMatch(it -> it.folder().equals(folder))) {
             throw RequestRefused.invalid("folder '" + folder + "' has no foreign objects");
         }
@@ -247,7 +248,10 @@ final class ArchiveAdmin {
         archive.chains.update(folder, it -> it.allExpired().deletedBelow(it.end()));
     }
 
-    private void release() {
+    private void release() throws IOException {
+        if (!archive.place.isEmpty()) {
+            archive.takeovers.overrule();
+        }
         journal.change(
                 () ->
                         archive.chains.isRestored()

@@ -12,6 +12,7 @@ import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
+import io.apogeemq.remoting.protocol.replica.SiteSwitch;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.archive.ArchiveLocation;
 import io.apogeemq.store.archive.ObjectName;
@@ -19,6 +20,7 @@ import io.apogeemq.store.archive.ObjectReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The archive of a broker. A master writes it; masters and slaves know its objects, and can read them. */
 public final class ArchiveFeature {
@@ -46,7 +48,7 @@ public final class ArchiveFeature {
     private final Optional<ArchiveWriter> writer;
     private final ForeignObjects foreign;
 
-    public ArchiveFeature(Core core) {
+    public ArchiveFeature(Core core, Supplier<SiteSwitch> lastSwitch) {
         host = core.host();
         MessageStore store = host.store();
         ChainTable chains =
@@ -58,7 +60,9 @@ public final class ArchiveFeature {
         ArchiveLocation location = ArchiveKeys.location(host.live().values());
         String prefix =
                 ObjectName.prefixOf(host.identity().clusterName(), host.identity().brokerName());
-        archive = new Archive(location.place(), prefix, chains, new DetachedStore(location));
+        var objects = new DetachedStore(location);
+        var takeovers = new Takeovers(objects, prefix, lastSwitch, host.clock());
+        archive = new Archive(location.place(), prefix, chains, objects, takeovers);
         unarchived = new Unarchived(host, core.topics().configs(), archive);
         writer =
                 isConfigured()

@@ -281,6 +281,7 @@ final class ArchiveWriter {
     private boolean finishUpload() throws IOException {
         Upload object = upload;
         if (!object.isStored) {
+            archive.takeovers.requireNoneLately();
             archive.objects.put(object.index.name(), object.parts);
             object.isStored = true;
             archive.found(object.folder);

@@ -152,6 +152,7 @@ final class Expiry {
                 || host.store().flushed().value() < expiredAt) {
             return !expired.isEmpty();
         }
+        archive.takeovers.requireNone();
         List<Chain> chains = expired;
         expired = List.of();
         for (Chain chain : chains) {

@@ -42,6 +42,7 @@ final class ForeignObjects {
                 object -> {
                     String folder = folderOf(object.name());
                     if (isForeign(object.name())
+                            && !archive.takeovers.isMarker(object.name())
                             && (byFolder.size() < MAX_FOLDERS || byFolder.containsKey(folder))) {
                         byFolder.merge(
                                 folder,

@@ -82,6 +82,9 @@ final class Upkeep {
         if (!core.state().journal().isLeading() || host.store().hasUnconfirmedTail()) {
             return true;
         }
+        if (!archive.chains.isRestored()) {
+            archive.takeovers.requireNoneLately();
+        }
         List<Chain> chains = archive.chains.all();
         archive.problems.retain(
                 CHAIN, chains.stream().map(Chain::folder).collect(Collectors.toSet()));

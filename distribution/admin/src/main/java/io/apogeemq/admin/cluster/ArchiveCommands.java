@@ -67,7 +67,7 @@ public final class ArchiveCommands {
     public static Command release() {
         return ofMaster(
                         "archiveRelease",
-                        "let a restored store write to the archive and delete from it")
+                        "let a restored store, or a site that was replaced, change the archive")
                 .examples(BROKER)
                 .runs(call -> change(call, ArchiveChangeHeader.RELEASE, ""));
     }

@@ -12,6 +12,8 @@ import io.apogeemq.client.producer.TransactionState;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import io.apogeemq.remoting.protocol.replica.SiteSwitch;
 import io.apogeemq.remoting.server.TestPorts;
@@ -244,6 +246,61 @@ class SiteSwitchTest extends TwoSites {
         awaitCopied(b, a);
         assertEquals(15, archived().size());
         assertEquals(List.of(), following(a).problems());
+    }
+
+    @Test
+    void aSiteThatWasReplacedByForceLeavesTheArchiveAlone() throws Exception {
+        String place = "archiveLocation=" + Files.createDirectory(directory.resolve("archive"));
+        String soon = "archiveMaxDelay=1";
+        String often = "cleanResourceInterval=100";
+        BrokerServer a = east.start("a", place, soon);
+        east.admin("updateTopic", "-b", a.address(), "-t", "Orders", "-a", "+retention=400d");
+        send(east, 5);
+        until(() -> archived().size() == 5 && archive(a).topics().get(0).waitingMessages() == 0);
+        String folder = archive(a).topics().get(0).folder();
+        awaitCopied(a, west.start("b", standby(), place));
+        west.stop("b");
+        new Traffic(east.nameServers()).send(500, 1);
+        until(() -> archived().size() == 6);
+        east.stop("a");
+        BrokerServer b = west.start("b", standby(), place, soon, often);
+        west.admin("standbyPromote", "-b", b.address(), "--force");
+        until(west::isRouteWritable);
+        send(west, 5);
+        until(() -> archived().size() == 10);
+        List<String> kept = archived();
+
+        BrokerServer old = east.start("a", place, soon, often, "archiveDeleteDelay=0");
+        until(east::isRouteWritable);
+        assertContains(
+                "by force", failure(east, "archiveRemove", "-b", old.address(), "-f", folder));
+        new Traffic(east.nameServers()).send(600, 1);
+        until(() -> archive(old).problems().toString().contains("nothing is archived"));
+        east.admin("deleteTopic", "-c", "Cluster", "-t", "Orders");
+        assertContains("standbyRejoin", run(east, "doctor").out());
+        assertEquals(kept, archived());
+
+        west.admin("standbyRejoin", "-b", old.address(), "--discard");
+        awaitCopied(b, old);
+        assertEquals(
+                List.of(folder),
+                archive(b).foreign().stream().map(ArchiveStatus.Foreign::folder).toList());
+        west.admin("archiveRemove", "-b", b.address(), "-f", folder);
+        east.admin("standbyPromote", "-b", old.address());
+        until(east::isRouteWritable);
+        send(east, 5);
+        until(() -> archived().size() == 15);
+        assertEquals(
+                sent,
+                archived().stream()
+                        .map(it -> WireJson.object(it).requireString("body"))
+                        .sorted()
+                        .toList());
+        assertEquals(List.of(), archive(old).problems());
+    }
+
+    private ArchiveStatus archive(BrokerServer master) {
+        return admin.cluster().archiveStatus(master.address());
     }
 
     private List<String> archived() {
