@@ -72,6 +72,12 @@ public record Chain(
                 new Offsets(List.of(), List.of(), 0));
     }
 
+    /** Whose share of the readers' threads and cache it uses: that of its namespace, or else one of its own. */
+    public String tenant() {
+        int end = topic.indexOf('%');
+        return end > 0 ? topic.substring(0, end + 1) : topic;
+    }
+
     /** Number of the oldest object. */
     public long first() {
         return objects.first;

@@ -362,12 +362,12 @@ final class LagCalculator {
         for (int queueId = 0; queueId < readable && isWanted.getAsBoolean(); queueId++) {
             var at = standing(group, topic, queueId, mirroredBelow);
             Open open = open(at, group, topic, queueId, isOnline, counter);
-            long age = open.oldest < at.end() ? age(topic, queueId, open.oldest).orElse(0) : 0;
+            long age = open.oldest < at.end() ? leastAge(topic, queueId, open.oldest) : 0;
             if (open.firstReady < at.end()) {
                 long readyAge =
                         open.firstReady == open.oldest
                                 ? age
-                                : age(topic, queueId, open.firstReady).orElse(0);
+                                : leastAge(topic, queueId, open.firstReady);
                 oldestReady = Math.max(oldestReady, readyAge);
             }
             oldest = Math.max(oldest, age);
@@ -402,6 +402,16 @@ final class LagCalculator {
         return stored == MessageStore.NONE
                 ? UNKNOWN
                 : OptionalLong.of(Math.max(0, host.clock().millis() - stored));
+    }
+
+    /** If the archive does not tell the age, that of the log stands in: an age of 0 would end the alerts. */
+    private long leastAge(String topic, int queueId, long queueOffset) {
+        OptionalLong known = age(topic, queueId, queueOffset);
+        if (known.isPresent() || queueOffset >= store.logMinOffset(topic, queueId)) {
+            return known.orElse(0);
+        }
+        long earliest = store.earliestStoreTimestamp();
+        return earliest == MessageStore.NONE ? 0 : Math.max(0, host.clock().millis() - earliest);
     }
 
     /** Offsets below the first message of a topic that was created again never had one for this group. */

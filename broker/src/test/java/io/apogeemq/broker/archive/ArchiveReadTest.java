@@ -10,19 +10,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.Tenant;
-import io.apogeemq.common.message.BatchEncoder;
+import io.apogeemq.broker.metrics.Samples;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PackedBatch;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import io.apogeemq.remoting.protocol.query.ViewMessageRequestHeader;
 import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
-import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.store.archive.Block;
 import io.apogeemq.store.archive.ObjectIndex;
 import java.io.IOException;
@@ -93,16 +91,19 @@ class ArchiveReadTest {
         broker.skip(Duration.ofMinutes(130));
     }
 
-    private void open(Path store) {
-        archiving =
-                new ArchivingBroker(
-                        store,
-                        archive,
+    private void open(Path store, String... more) {
+        Stream<String> usual =
+                Stream.of(
                         "archiveMaxDelay=60000",
                         "fileReservedTime=1",
                         "enablePropertyFilter=true",
                         "messageDelayLevel=1s 1s 1s",
                         "maxTransferBytesOnMessageInMemory=1m");
+        archiving =
+                new ArchivingBroker(
+                        store,
+                        archive,
+                        Stream.concat(usual, Stream.of(more)).toArray(String[]::new));
         broker = archiving.fixture;
     }
 
@@ -130,7 +131,7 @@ class ArchiveReadTest {
             }
         }
         sent.addAll(read(0, ARCHIVED, "*"));
-        deleteLog();
+        archiving.deleteLog();
         IntStream.range(ARCHIVED, ALL).forEach(this::send);
         broker.awaitVisible("T", 0, ALL);
         sent.addAll(read(ARCHIVED, ALL, "*"));
@@ -143,18 +144,6 @@ class ArchiveReadTest {
         String properties =
                 "TAGS\1t%d\2KEYS\1k%d all\2n\1%d\2UNIQ_KEY\1ID%d".formatted(n % 3, n, n, n);
         succeeds(broker.send("T", 0, properties, body));
-    }
-
-    private void deleteLog() {
-        long end = Long.parseLong(broker.status().get("commitLogMaxOffset"));
-        archiving.create("Filler", 1, "");
-        archiving.send("Filler", 0, 3, 400_000);
-        broker.skip(Duration.ofHours(2));
-        until(
-                () -> {
-                    broker.call(RequestCode.DELETE_EXPIRED_COMMITLOG, CommandHeader.EMPTY);
-                    return archiving.logStart() >= end;
-                });
     }
 
     @Test
@@ -172,12 +161,10 @@ class ArchiveReadTest {
     @Test
     void searchesOnlyTheArchivesThatAUserMayRead() throws IOException {
         archiving.close();
-        archiving =
-                new ArchivingBroker(
-                        directory.resolve("store"),
-                        archive,
-                        "authorizationEnabled=true",
-                        "initAuthenticationUser={\"username\":\"root\",\"password\":\"hush-root\"}");
+        open(
+                directory.resolve("store"),
+                "authorizationEnabled=true",
+                "initAuthenticationUser={\"username\":\"root\",\"password\":\"hush-root\"}");
         long at = sent.get(7).physicalOffset();
         Supplier<RemotingCommand> view =
                 () ->
@@ -285,6 +272,14 @@ class ArchiveReadTest {
         assertBusy("can't be read", byKey(RequestCode.QUERY_MESSAGE, "k5", LONG_AGO, NEVER));
         assertBusy("can't be read", view("T", sent.get(5).physicalOffset()));
         succeeds(ask(RequestCode.GET_TOPIC_STATS_INFO));
+        succeeds(ask(RequestCode.UPDATE_CONSUMER_OFFSET, "commitOffset", 0));
+        assertTrue(
+                new Samples(broker.broker())
+                                .value(
+                                        "rocketmq_consumer_lag_latency_milliseconds",
+                                        "consumer_group=CG",
+                                        "topic=T")
+                        > 0);
         assertMessages(sent.subList(ARCHIVED, ALL), read(ARCHIVED, ALL, "*"));
         assertTrue(broker.status().toString().contains("archive-read"));
 
@@ -354,6 +349,19 @@ class ArchiveReadTest {
     }
 
     @Test
+    void findsAMessageOfANamespaceBesideATopicOfTheSameName() {
+        String named = "shop|eu%T";
+        archiving.create(named, 1, "+retention=400d");
+        archiving.send(named, 0, 1, 10);
+        List<MessageExt> stored = broker.pull(named, 0, 0).messages();
+        archiving.deleteLog();
+
+        assertMessages(stored, view("T", stored.get(0).physicalOffset()).messages());
+        assertMessages(stored, broker.pull(named, 0, 0).messages());
+        assertEquals(List.of(), archiving.status().foreign());
+    }
+
+    @Test
     void theMinimumFollowsAShorterRetention() {
         Answer refused = shorten(false);
         assertTrue(
@@ -407,22 +415,7 @@ class ArchiveReadTest {
             var tags = MessageProperties.builder().put("TAGS", "t" + n % 3).build();
             batch.add(Message.of("P", new byte[] {(byte) n}).withProperties(tags));
         }
-        var header =
-                new SendMessageRequestHeader(
-                        "PG",
-                        "P",
-                        "TBW102",
-                        4,
-                        0,
-                        0,
-                        1,
-                        0,
-                        0,
-                        false,
-                        SendMessageRequestHeader.NO_LIMIT,
-                        true,
-                        "brk-a");
-        succeeds(BrokerFixture.get(broker.sendAsync(header, "", BatchEncoder.encode(batch))));
+        archiving.sendBatch("P", batch);
     }
 
     private void flip(ObjectIndex object, Block block) throws IOException {

@@ -5,7 +5,6 @@ import io.apogeemq.broker.archive.Chain;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.topic.TopicConfigs;
-import io.apogeemq.common.error.MqException;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.query.KeyQuery;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Gives the store the archived part of its queues, on masters and slaves.
@@ -31,7 +31,7 @@ import java.util.function.Predicate;
 public final class ArchiveReadFeature implements ArchivedQueues {
     private static final int READ_THREADS = 16;
     private static final int SEARCH_THREADS = 8;
-    private static final int QUEUED = 1024;
+    private static final int QUEUED = 4 * Fetches.QUEUED_PER_TENANT;
     private static final long HEAP = Runtime.getRuntime().maxMemory();
     private static final long CACHE_BYTES = Math.min(128 << 20, HEAP / 8);
     private static final long INDEX_BYTES = Math.min(32 << 20, HEAP / 32);
@@ -129,7 +129,7 @@ public final class ArchiveReadFeature implements ArchivedQueues {
             return new ReadResult.OutOfRange(
                     Math.min(logBegins, chain.firstOffset(queueId)), maxOffset);
         }
-        var queue = new Run.Queue(chain.folder(), queueId);
+        var queue = new Run.Queue(chain, queueId);
         Run run = cache.findOrNull(queue, from);
         if (run == null) {
             throw new ArchiveNotReady(loader.load(chain, queue, from));
@@ -172,17 +172,9 @@ public final class ArchiveReadFeature implements ArchivedQueues {
 
     @Override
     public long storeTimestamp(String topic, int queueId, long queueOffset, long absent) {
-        try {
-            return archive.chain(topic)
-                    .map(
-                            it ->
-                                    searches.await(
-                                            search.storeTimestamp(
-                                                    it, queueId, queueOffset, absent)))
-                    .orElse(absent);
-        } catch (MqException e) {
-            return absent; // lag and statistics are most needed when something is down
-        }
+        return archive.chain(topic)
+                .map(it -> search.storeTimestamp(it, queueId, queueOffset, absent))
+                .orElse(absent);
     }
 
     @Override
@@ -224,10 +216,13 @@ public final class ArchiveReadFeature implements ArchivedQueues {
             return Optional.empty();
         }
         // Clients name a topic without its namespace, or none at all.
-        List<String> wanted =
-                archive.chain(topic).isPresent() && isAllowed.test(topic)
-                        ? List.of(topic)
-                        : topics.table().topics().keySet().stream().filter(isAllowed).toList();
+        Stream<String> candidates = topics.table().topics().keySet().stream();
+        if (archive.chain(topic).isPresent() && isAllowed.test(topic)) {
+            candidates =
+                    Stream.concat(
+                            Stream.of(topic), candidates.filter(it -> it.endsWith('%' + topic)));
+        }
+        List<String> wanted = candidates.filter(isAllowed).toList();
         return searches.await(fetchMessage(wanted, physicalOffset));
     }
 }

@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 /**
  * Finds archived messages by time and by physical offset, on threads that no consumer needs.
  *
- * <p>Threads: any; no method waits for the archive.
+ * <p>Threads: any; only {@link #storeTimestamp} waits for the archive.
  */
 final class ArchiveSearch {
     /** A message of a packed batch has the physical offset of its record plus its index. */
@@ -54,7 +54,8 @@ final class ArchiveSearch {
 
     /** See {@link ArchivedQueues#firstSince}. The block stays in the cache: a consumer will want it. */
     CompletableFuture<Long> firstSince(Chain chain, int queueId, long timestamp) {
-        return fetches.start(() -> searchTime(chain, queueId, timestamp)).thenCompose(it -> it);
+        return fetches.start(chain.tenant(), () -> searchTime(chain, queueId, timestamp))
+                .thenCompose(it -> it);
     }
 
     private CompletableFuture<Long> searchTime(Chain chain, int queueId, long timestamp)
@@ -72,7 +73,7 @@ final class ArchiveSearch {
             }
             if (block.lastStoreTimestamp() >= timestamp) {
                 long from = block.firstOffset();
-                return loader.load(chain, new Run.Queue(chain.folder(), queueId), from)
+                return loader.load(chain, new Run.Queue(chain, queueId), from)
                         .thenApply(
                                 run ->
                                         run.inMemory(run.blockOf(from))
@@ -95,19 +96,18 @@ final class ArchiveSearch {
     }
 
     /** See {@link ArchivedQueues#storeTimestamp}. */
-    CompletableFuture<Long> storeTimestamp(
-            Chain chain, int queueId, long queueOffset, long absent) {
-        Run run = cache.findOrNull(new Run.Queue(chain.folder(), queueId), queueOffset);
+    long storeTimestamp(Chain chain, int queueId, long queueOffset, long absent) {
+        Run run = cache.findOrNull(new Run.Queue(chain, queueId), queueOffset);
         Optional<ByteBuffer> block =
                 run == null || run.blocks.isEmpty()
                         ? Optional.empty()
                         : run.inMemory(run.blockOf(queueOffset));
         if (block.isPresent()) {
             int position = BlockReader.positionOf(block.get(), queueOffset);
-            return CompletableFuture.completedFuture(
-                    records.parse(block.get(), position).storeTimestamp());
+            return records.parse(block.get(), position).storeTimestamp();
         }
-        return fetches.start(() -> timeInIndex(chain, queueId, queueOffset, absent));
+        return fetches.callOr(
+                absent, chain.tenant(), () -> timeInIndex(chain, queueId, queueOffset, absent));
     }
 
     private long timeInIndex(Chain chain, int queueId, long queueOffset, long absent)
@@ -141,7 +141,8 @@ final class ArchiveSearch {
                 }
             }
         }
-        return fetches.start(() -> searchObject(chain, physicalOffset)).thenCompose(it -> it);
+        return fetches.start(chain.tenant(), () -> searchObject(chain, physicalOffset))
+                .thenCompose(it -> it);
     }
 
     /** The queues lie interleaved in the log, so a block of each may have the message. */
@@ -162,7 +163,10 @@ final class ArchiveSearch {
         var found = new CompletableFuture<Optional<MappedSlice>>();
         List<CompletableFuture<?>> lanes = new ArrayList<>();
         for (int i = Math.min(LANES, candidates.size()); i > 0; i--) {
-            lanes.add(fetches.start(() -> search(index, candidates, physicalOffset, found)));
+            lanes.add(
+                    fetches.start(
+                            chain.tenant(),
+                            () -> search(index, candidates, physicalOffset, found)));
         }
         return found.applyToEither(
                 CompletableFuture.allOf(lanes.toArray(CompletableFuture<?>[]::new))

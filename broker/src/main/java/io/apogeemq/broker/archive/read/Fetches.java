@@ -8,6 +8,10 @@ import io.apogeemq.common.error.MqException;
 import io.apogeemq.store.read.ArchiveNotReady;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -15,11 +19,14 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Runs calls to the archive on threads of their own, and turns their failures into errors for clients.
+ * Tenants take turns, so one with many calls delays another by a single call.
  *
  * <p>Threads: any.
  */
 final class Fetches {
     static final String TASK = "archive-read";
+
+    static final int QUEUED_PER_TENANT = 1024;
 
     /** Tools give up after three seconds. */
     static final Duration PATIENCE = Duration.ofMillis(2500);
@@ -37,7 +44,12 @@ final class Fetches {
     private final Workers threads;
     private final FailingTasks failures;
     private final Clock clock;
+
+    /** By tenant; the first one has the next turn. Guarded by this. */
+    private final Map<String, Queue<Runnable>> waiting = new LinkedHashMap<>();
+
     private volatile long patientFromNanos;
+    private volatile long optionalFromNanos;
     private volatile boolean isClosed;
 
     Fetches(Workers threads, FailingTasks failures, Clock clock) {
@@ -45,15 +57,32 @@ final class Fetches {
         this.failures = failures;
         this.clock = clock;
         this.patientFromNanos = clock.nanoTime();
+        this.optionalFromNanos = patientFromNanos;
     }
 
-    <T> CompletableFuture<T> start(Call<T> call) {
+    <T> CompletableFuture<T> start(String tenant, Call<T> call) {
         var result = new CompletableFuture<T>();
-        if (!threads.tryExecute(() -> run(call, result))) {
+        if (!enqueue(tenant, () -> run(call, result))) {
             result.completeExceptionally(
                     busy("too many reads wait for the archive, try again later"));
         }
         return result;
+    }
+
+    private synchronized boolean enqueue(String tenant, Runnable task) {
+        Queue<Runnable> own = waiting.get(tenant);
+        return (own == null || own.size() < QUEUED_PER_TENANT)
+                && threads.tryExecute(() -> takeTurn().run())
+                && waiting.computeIfAbsent(tenant, it -> new ArrayDeque<>()).add(task);
+    }
+
+    private synchronized Runnable takeTurn() {
+        String tenant = waiting.keySet().iterator().next();
+        Queue<Runnable> own = waiting.remove(tenant);
+        if (own.size() > 1) {
+            waiting.put(tenant, own);
+        }
+        return own.remove();
     }
 
     private <T> void run(Call<T> call, CompletableFuture<T> result) {
@@ -101,6 +130,23 @@ final class Fetches {
 
     <T> T await(CompletableFuture<T> result) {
         return await(result, PATIENCE);
+    }
+
+    /**
+     * For figures that do without the archive, since they are most needed when something is down. A request asks for one of
+     * each queue. So after a wait in vain, it makes no call for a while.
+     */
+    <T> T callOr(T absent, String tenant, Call<T> call) {
+        long began = clock.nanoTime();
+        try {
+            return began - optionalFromNanos < 0 ? absent : await(start(tenant, call));
+        } catch (MqException e) {
+            long now = clock.nanoTime();
+            if (now - began >= SHORT_PATIENCE.toNanos()) {
+                optionalFromNanos = now + IMPATIENT_FOR.toNanos();
+            }
+            return absent;
+        }
     }
 
     private static MqException busy(String why) {

@@ -112,12 +112,15 @@ final class KeySearch {
 
     private void search() {
         ChainIndexes indexes = parts.indexes;
-        long end = await(parts.fetches.start(() -> indexes.first(chain, 0, this::isTooNew)));
+        long end =
+                await(
+                        parts.fetches.start(
+                                chain.tenant(), () -> indexes.first(chain, 0, this::isTooNew)));
         while (end > chain.first()) {
             List<CompletableFuture<Look>> looks = new ArrayList<>();
             while (end > chain.first() && looks.size() < OBJECTS_AT_ONCE) {
                 long number = --end;
-                looks.add(parts.fetches.start(() -> look(number)));
+                looks.add(parts.fetches.start(chain.tenant(), () -> look(number)));
             }
             for (CompletableFuture<Look> each : looks) {
                 Look look = await(each);
@@ -170,7 +173,7 @@ final class KeySearch {
         }
         return CompletableFuture.allOf(
                 pieces.stream()
-                        .map(piece -> parts.fetches.start(() -> scan(index, piece)))
+                        .map(piece -> parts.fetches.start(chain.tenant(), () -> scan(index, piece)))
                         .toArray(CompletableFuture<?>[]::new));
     }
 

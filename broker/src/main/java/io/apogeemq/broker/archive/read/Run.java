@@ -1,5 +1,6 @@
 package io.apogeemq.broker.archive.read;
 
+import io.apogeemq.broker.archive.Chain;
 import io.apogeemq.store.archive.Block;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,7 +19,11 @@ final class Run {
     private static final int OVERHEAD_BYTES = 1024;
 
     /** A queue of one incarnation of a topic. */
-    record Queue(String folder, int queueId) {}
+    record Queue(String tenant, String folder, int queueId) {
+        Queue(Chain chain, int queueId) {
+            this(chain.tenant(), chain.folder(), queueId);
+        }
+    }
 
     final Queue queue;
     final long object; // its number in the chain

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.archive.read;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The runs that are in memory or on their way, within a limit of bytes. The least recently used go first.
- * Those that nobody has read yet take at most two thirds, and get a second round before they go.
+ * The runs that are in memory or on their way, within a limit of bytes. The tenant that has most gives up its least
+ * recently used ones. Those that nobody has read yet take about two thirds at most, and get a second round before they go.
  *
  * <p>Threads: any; guarded by this.
  */
@@ -21,6 +22,7 @@ final class RunCache {
     /** Whether each was used since the last {@link #dropIdle}. */
     private final Map<Run, Boolean> byUse = new LinkedHashMap<>(64, 0.75f, true);
 
+    private final Map<String, Long> bytesByTenant = new HashMap<>();
     private long bytes;
     private long unreadBytes;
 
@@ -50,9 +52,10 @@ final class RunCache {
         }
         byUse.put(run, true);
         bytes += run.bytes;
+        bytesByTenant.merge(run.queue.tenant(), run.bytes, Long::sum);
         unreadBytes += run.bytes;
         while (bytes > maxBytes && byUse.size() > 1) {
-            Run oldest = byUse.keySet().iterator().next();
+            Run oldest = oldestOfLargestTenant(run);
             if (oldest.runsAhead < 0 && !oldest.wasSpared) {
                 oldest.wasSpared = true;
                 byUse.put(oldest, true);
@@ -63,8 +66,26 @@ final class RunCache {
         return run;
     }
 
+    private Run oldestOfLargestTenant(Run spared) {
+        String largest =
+                Collections.max(bytesByTenant.entrySet(), Map.Entry.comparingByValue()).getKey();
+        return byUse.keySet().stream()
+                .filter(it -> it != spared && it.queue.tenant().equals(largest))
+                .findFirst()
+                .orElseGet(
+                        () ->
+                                byUse.keySet().stream()
+                                        .filter(it -> it != spared)
+                                        .findFirst()
+                                        .orElseThrow());
+    }
+
+    /** A tenant with less than its share reads ahead, whatever the others have left unread. */
     synchronized boolean hasRoomAhead(Run run) {
-        return unreadBytes + run.bytes <= maxBytes * 2 / 3;
+        long room = maxBytes * 2 / 3;
+        long own = bytesByTenant.getOrDefault(run.queue.tenant(), 0L);
+        return unreadBytes + run.bytes <= room
+                || own + run.bytes <= room / Math.max(1, bytesByTenant.size());
     }
 
     /**
@@ -97,6 +118,8 @@ final class RunCache {
             byQueue.remove(run.queue);
         }
         bytes -= run.bytes;
+        bytesByTenant.computeIfPresent(
+                run.queue.tenant(), (tenant, own) -> own == run.bytes ? null : own - run.bytes);
         unreadBytes -= run.runsAhead < 0 ? run.bytes : 0;
     }
 

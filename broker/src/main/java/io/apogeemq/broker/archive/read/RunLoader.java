@@ -67,7 +67,7 @@ final class RunLoader {
         if (underWay != null) {
             return underWay;
         }
-        fetches.start(() -> fetchAwaited(chain, queue, queueOffset))
+        fetches.start(chain.tenant(), () -> fetchAwaited(chain, queue, queueOffset))
                 .thenCompose(Function.identity())
                 .whenComplete(
                         (run, cause) -> {
@@ -122,7 +122,7 @@ final class RunLoader {
 
     /** Starts to fetch some runs behind one, up to an offset. A reader repeats what fails here. */
     void readAhead(Chain chain, Run last, int runs, long below) {
-        var unused = fetches.start(() -> fetchBehind(chain, last, runs, below));
+        var unused = fetches.start(chain.tenant(), () -> fetchBehind(chain, last, runs, below));
     }
 
     private Run fetchBehind(Chain chain, Run last, int runs, long below) throws IOException {
@@ -134,7 +134,7 @@ final class RunLoader {
                 break;
             }
             if (known == null && cache.add(next) == next) {
-                fetches.start(() -> fetch(chain, next))
+                fetches.start(chain.tenant(), () -> fetch(chain, next))
                         .whenComplete((done, cause) -> giveUp(next, cause));
             }
             run = next;
