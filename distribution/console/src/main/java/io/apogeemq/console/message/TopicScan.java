@@ -2,16 +2,20 @@ package io.apogeemq.console.message;
 
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.admin.TopicReader;
+import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.console.roster.Lineup;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.topic.TopicOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Set;
 
 /**
  * Reads the queues of a topic backwards, merged by store time, until a page is full or the budget
@@ -40,6 +44,7 @@ final class TopicScan {
         ranges.byQueue().forEach((queue, range) -> lanes.add(new Lane(queue, range)));
         lanes.removeIf(Lane::hasEnded);
 
+        Set<String> problems = new LinkedHashSet<>(ranges.problems());
         List<MessageRow> rows = new ArrayList<>();
         Optional<Position> last = Optional.empty();
         long scanned = 0;
@@ -50,7 +55,16 @@ final class TopicScan {
             }
             Lane lane = lanes.remove();
             if (lane.unread.isEmpty()) {
-                lane.fill();
+                try {
+                    lane.fill();
+                } catch (BrokerRefusedException e) {
+                    if (e.code() != ResponseCode.SYSTEM_BUSY) {
+                        throw e;
+                    }
+                    problems.add(e.getMessage()); // such as an archive that is down; other queues
+                    // may be in the log
+                    continue;
+                }
             } else {
                 Seen seen = lane.take();
                 seen.row().ifPresent(rows::add);
@@ -65,7 +79,7 @@ final class TopicScan {
                 rows,
                 scanned,
                 lanes.isEmpty() ? Optional.empty() : last.map(Position::text),
-                ranges.problems());
+                List.copyOf(problems));
     }
 
     private record Seen(Position position, Optional<MessageRow> row) {}
