@@ -1,11 +1,13 @@
 package io.apogeemq.store.repair;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loops;
@@ -22,6 +24,9 @@ import io.apogeemq.store.archive.StoredQueues;
 import io.apogeemq.store.closed.ClosedStore;
 import io.apogeemq.store.commitlog.DamageReports;
 import io.apogeemq.store.commitlog.LogFile;
+import io.apogeemq.store.commitlog.RecordScanner;
+import io.apogeemq.store.crash.PowerCut;
+import io.apogeemq.store.crash.SimulatedDisk;
 import io.apogeemq.store.dispatch.ArrivalListener;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
@@ -39,11 +44,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +91,11 @@ class LogRepairsTest {
     void fillTwoStores() throws IOException {
         mine = directory.resolve("mine");
         other = directory.resolve("other");
+        members.add(other);
+        fill();
+    }
+
+    private void fill() throws IOException {
         try (MessageStore store = open()) {
             for (int i = 0; i < MESSAGES; i++) {
                 bodies.add(i + "x".repeat(800));
@@ -91,7 +103,6 @@ class LogRepairsTest {
             }
         }
         StoreFixture.copyTree(mine, other);
-        members.add(other);
     }
 
     @ParameterizedTest
@@ -223,6 +234,91 @@ class LogRepairsTest {
             assertEquals(bodies, readAll(store, "Orders"));
         }
         assertSameLog();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1L << 31, 1L << 32})
+    void repairsAcrossTheLimitsOfAnInt(long border) throws IOException {
+        StoreFixture.deleteTree(mine);
+        StoreFixture.deleteTree(other);
+        offsets.clear();
+        bodies.clear();
+        new ClosedStore(config(mine), files).beginAt(border - 2L * FILE_BYTES);
+        fill();
+        zero(mine, border - 3000, border - 1);
+        Files.delete(file(mine, border));
+        flip(mine, offsets.get(MESSAGES - 2) + 200);
+
+        try (MessageStore store = open()) {
+            assertEquals(bodies, readAll(store, "Orders"));
+        }
+        assertSameLog();
+    }
+
+    @Test
+    void aPowerCutAtAnyStepChangesNoIntactRecordAndTheRepairIsDoneAgain() throws IOException {
+        zero(mine, offsets.get(10) + 50, offsets.get(20) - 50);
+        Files.delete(file(mine, FILE_BYTES));
+        try (var file = new RandomAccessFile(file(mine, 2L * FILE_BYTES).toFile(), "rw")) {
+            file.setLength(5000);
+        }
+        flip(mine, offsets.get(MESSAGES - 1) + 200);
+        SimulatedDisk damaged = new SimulatedDisk(1);
+        try (Stream<Path> all = Files.walk(mine)) {
+            for (Path path : all.filter(Files::isRegularFile).toList()) {
+                damaged.createDirectories(path.getParent());
+                damaged.writeForced(path, Files.readAllBytes(path));
+                damaged.forceDirectory(path.getParent());
+            }
+        }
+        Set<Long> intact = intactRecords(damaged);
+
+        int step = 0;
+        for (boolean isCut = true; isCut; step++) {
+            SimulatedDisk disk = damaged.afterKill(step);
+            disk.cutPowerAfter(step + 1);
+            try {
+                repair(disk);
+                isCut = false;
+            } catch (PowerCut e) {
+                assertTrue(disk.isOff());
+            }
+            for (int seed = 3 * step; seed < 3 * step + 3; seed++) {
+                SimulatedDisk left = disk.afterPowerCut(seed);
+                Set<Long> found = intactRecords(left);
+                assertTrue(found.containsAll(isCut ? intact : offsets), "seed " + seed);
+                repair(left);
+                for (long at = 0; at <= offsets.get(MESSAGES - 1); at += FILE_BYTES) {
+                    assertArrayEquals(
+                            Files.readAllBytes(file(other, at)),
+                            left.bytesOf(file(mine, at)),
+                            "seed " + seed);
+                }
+                left.giveBack();
+            }
+            disk.giveBack();
+        }
+        assertTrue(step > 10, "steps: " + step);
+    }
+
+    /** What a start and the verification after it do. */
+    private void repair(StoreFiles disk) throws IOException {
+        Repairer repairer = repairer(disk);
+        repairer.restoreFiles();
+        repairer.repairAll();
+    }
+
+    private Set<Long> intactRecords(SimulatedDisk disk) throws IOException {
+        var log = new FileCopy("mine", disk, LogFile.of(disk, mine.resolve("commitlog")));
+        Set<Long> intact = new HashSet<>();
+        for (long at : offsets) {
+            ByteBuffer bytes = log.read(at, 2000).bytes();
+            if (new RecordScanner().inspect(bytes, 0, bytes.limit(), at, true)
+                    == RecordScanner.RecordCheck.VALID) {
+                intact.add(at);
+            }
+        }
+        return intact;
     }
 
     @Test
@@ -407,14 +503,13 @@ class LogRepairsTest {
         return StoreFixture.config(root).toBuilder().sizes(FILE_BYTES, 2000, 4096).build();
     }
 
+    private Repairer repairer(StoreFiles disk) {
+        var layout = new StoreLayout(mine, mine.resolve("commitlog"));
+        return new Repairer(disk, layout, FILE_BYTES, new Members(), Clock.SYSTEM);
+    }
+
     private MessageStore open() {
-        var repairer =
-                new Repairer(
-                        files,
-                        new StoreLayout(mine, mine.resolve("commitlog")),
-                        FILE_BYTES,
-                        new Members(),
-                        Clock.SYSTEM);
+        Repairer repairer = repairer(files);
         assertDoesNotThrow(repairer::restoreFiles);
         return MessageStore.open(
                         config(mine), ArrivalListener.NONE, clock, files, Loops.threads(), repairer)
@@ -476,7 +571,7 @@ class LogRepairsTest {
     }
 
     private void assertSameLog() throws IOException {
-        for (long at = 0; at <= offsets.get(MESSAGES - 1); at += FILE_BYTES) {
+        for (long at = offsets.get(0); at <= offsets.get(MESSAGES - 1); at += FILE_BYTES) {
             assertEquals(-1, Files.mismatch(file(mine, at), file(other, at)), "file at " + at);
         }
     }
