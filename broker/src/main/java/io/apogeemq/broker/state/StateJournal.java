@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntSupplier;
@@ -287,7 +288,15 @@ public final class StateJournal {
 
     /** Reads tables while none changes. */
     public <T> T read(Supplier<T> reader) {
-        lock.lock();
+        // A slave's replay may hold the lock while it waits for a repair. That takes time, so the
+        // others wait on the machine's clock too.
+        while (!lock.tryLock()) {
+            if (hasLed()) {
+                lock.lock();
+                break;
+            }
+            clock.awaitEnd(new CompletableFuture<>(), Duration.ofMillis(1));
+        }
         try {
             return reader.get();
         } finally {
