@@ -210,6 +210,9 @@ public final class BrokerServer implements AutoCloseable {
 
     private void open() throws IOException {
         long begin = machine.clock().nanoTime();
+        if (freePorts == null) { // or no member knows the port
+            store.lender().open(config.bindAddress(), config.values());
+        }
         if (elected.isEmpty() && config.isMaster() && !store.isStandby()) {
             store.openAsMaster(
                     config.values().bool(LookupKeys.BY_ADDRESS_SERVER)
@@ -368,6 +371,7 @@ public final class BrokerServer implements AutoCloseable {
         wantedChange = null;
         promotion.set(null); // the request may have been repeated
         if (!isInPlace) {
+            store.lender().open(config.bindAddress(), settings);
             store.close();
             if (change != null) {
                 change.apply();
@@ -456,6 +460,9 @@ public final class BrokerServer implements AutoCloseable {
 
         @Override
         public void caughtUp() throws IOException {
+            if (!hasCaughtUp && !isStandby) {
+                term.followedMaster().ifPresent(store.otherMembers()::met);
+            }
             hasCaughtUp = true;
             if (store.isIncomplete()) {
                 store.markComplete();
@@ -652,6 +659,7 @@ public final class BrokerServer implements AutoCloseable {
             lookupThread.ifPresent(Loop::close);
             roleThread.close();
             closeTerm();
+            store.lender().close();
             store.close();
             if (freePorts != null) {
                 freePorts.close();

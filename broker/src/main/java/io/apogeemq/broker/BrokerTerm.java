@@ -152,7 +152,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             var offsets = new OffsetFeature(host, state, takeover, topics, groups);
             Takeover.complete(host);
             new ElderGroupsFeature(host, state, topics, offsets);
-            var repair = new RepairFeature(host, store.otherMembers(), stats, offsets);
+            var repair = new RepairFeature(host, store, stats, offsets);
             replication =
                     new ReplicationFeature(
                             host, this::replicating, leadership, site, election, repair);
@@ -200,6 +200,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             var inspect = new InspectFeature(core, flow, pops, lag, letters);
 
             // Clients come last and leave first. Nothing below declares a request.
+            host.onStart(store.lender()::close);
             ports = new ClientPorts(host, config.bindAddress());
             host.onStart(follower::start);
             registration =

@@ -24,10 +24,11 @@ import java.util.function.LongFunction;
 final class MemberCopy implements LogCopy {
 
     private final BrokerIdentity identity;
-    private final String address;
     private final BrokerCalls calls;
     private final int fileBytes;
     private final LongFunction<ReadLogResponseHeader> ownHistory;
+    private final String address;
+    private String asked; // the address at which it has answered last
     private boolean readsRecords;
 
     MemberCopy(
@@ -38,6 +39,7 @@ final class MemberCopy implements LogCopy {
             LongFunction<ReadLogResponseHeader> ownHistory) {
         this.identity = identity;
         this.address = address;
+        this.asked = address;
         this.calls = calls;
         this.fileBytes = fileBytes;
         this.ownHistory = ownHistory;
@@ -61,8 +63,7 @@ final class MemberCopy implements LogCopy {
         var header =
                 new ReadLogRequestHeader(
                         identity.clusterName(), identity.brokerName(), from, wantedBytes);
-        Response response =
-                calls.call(address, RemotingCommand.request(RequestCode.READ_LOG, header));
+        Response response = ask(header);
         readsRecords = response.isUnsupported();
         if (readsRecords) {
             return Part.of(recordOrFiller(from));
@@ -73,6 +74,22 @@ final class MemberCopy implements LogCopy {
         return new Part(
                 ByteBuffer.wrap(response.body()),
                 ReadLogResponseHeader.read(response.fields()).sameBelow(ownHistory.apply(from)));
+    }
+
+    /** A member that is starting answers on another port: {@link LogLender}. */
+    private Response ask(ReadLogRequestHeader header) throws IOException {
+        try {
+            return calls.call(asked, RemotingCommand.request(RequestCode.READ_LOG, header));
+        } catch (IOException silent) {
+            if (silent instanceof BrokerCalls.Denied || !asked.equals(address)) {
+                throw silent;
+            }
+            int port = address.lastIndexOf(':') + 1;
+            asked =
+                    address.substring(0, port)
+                            + (Integer.parseInt(address.substring(port)) - LogLender.PORTS_BELOW);
+            return ask(header);
+        }
     }
 
     /** A file ends with a filler where the first record of the next one, or its batch, did not fit. */

@@ -17,6 +17,7 @@ import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.repair.Repairer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +56,9 @@ public final class MemberStore implements AutoCloseable {
     private final Machine machine;
     private final OtherMembers otherMembers;
     private final Repairer repairer;
+    private final LogLender lender;
     private volatile MessageStore store; // the latest one; null before the first is open
+    private volatile boolean isOpen;
     private volatile boolean isIncomplete;
     private volatile boolean isOutdated;
     private volatile boolean isReplicated;
@@ -71,7 +74,8 @@ public final class MemberStore implements AutoCloseable {
         this.isOutdated = files.exists(outdatedMarker());
         this.isReplicated = files.exists(replicatedMarker());
         this.otherMembers =
-                new OtherMembers(config, machine, () -> isReplicated, this::knownConfirmed);
+                new OtherMembers(config, files, machine, () -> isReplicated, this::knownConfirmed);
+        this.lender = new LogLender(config.identity(), this, machine);
         var layout = new StoreLayout(config.store().rootDir(), config.store().commitLogDir());
         this.repairer =
                 new Repairer(
@@ -107,9 +111,24 @@ public final class MemberStore implements AutoCloseable {
         return otherMembers;
     }
 
+    public LogLender lender() {
+        return lender;
+    }
+
+    /** Unverified bytes of the log for another member, up to the end of their file. */
+    ByteBuffer read(long from, int maxBytes) throws IOException {
+        if (isOpen) {
+            return store.repairs().read(from, maxBytes);
+        }
+        long safeEnd = Math.max(closed.flushedOffset(), confirmedAtStart);
+        if (from >= safeEnd) {
+            throw new IOException("its recovery may still truncate it at offset '" + safeEnd + "'");
+        }
+        return repairer.read(from, (int) Math.min(maxBytes, safeEnd - from));
+    }
+
     private long knownConfirmed() {
-        MessageStore latest = store;
-        return latest == null ? confirmedAtStart : latest.replicaLog().knownConfirmed().offset();
+        return isOpen ? store.replicaLog().knownConfirmed().offset() : confirmedAtStart;
     }
 
     /** Opens the store for a master's log. */
@@ -178,11 +197,20 @@ public final class MemberStore implements AutoCloseable {
     private void openWithoutHole() throws IOException {
         confirmedAtStart = closed.confirmedOffset();
         repairer.restoreFiles();
-        if (closed.hadPowerCut() || closed.hasHole()) {
-            if (!config.store().flush().isSync()) {
+        boolean hadPowerCut = closed.hadPowerCut();
+        if (hadPowerCut || closed.hasHole()) {
+            boolean isSync = config.store().flush().isSync();
+            if (!isSync) {
                 markIncomplete();
             }
-            closed.truncate(closed.wholeBelow());
+            long whole = closed.wholeBelow();
+            // What was confirmed is missing because of damage, and no other member may have the
+            // rest.
+            if ((isSync || !hadPowerCut) && whole < confirmedAtStart) {
+                repairer.repairClosed(whole, confirmedAtStart - 1);
+                whole = closed.wholeBelow();
+            }
+            closed.truncate(whole);
         }
         open();
         // A damaged end looks like a torn one, but what was confirmed can't have been torn.
@@ -195,6 +223,7 @@ public final class MemberStore implements AutoCloseable {
         store =
                 MessageStore.open(
                         config.store(), arrivals, machine.clock(), files, machine, repairer);
+        isOpen = true;
     }
 
     /** Waits until the whole log is on disk and in the queues, as a master needs it; returns its end. */
@@ -318,6 +347,8 @@ public final class MemberStore implements AutoCloseable {
     @Override
     public void close() {
         if (store != null) {
+            confirmedAtStart = 0; // a truncation may follow
+            isOpen = false;
             store.close();
         }
     }

@@ -2,6 +2,8 @@ package io.apogeemq.broker.replication;
 
 import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.Master;
+import io.apogeemq.common.io.AtomicFile;
+import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.replica.ReadLogResponseHeader;
@@ -11,24 +13,22 @@ import io.apogeemq.store.replica.EpochFile;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * The other members of this broker name, as copies of its log: those that the name servers know, the master that it
- * follows, and the slaves that have followed it. It outlives the roles of its broker.
+ * The other members of this broker name, as copies of its log: those that the name servers know or have known, the
+ * master that it follows, and the slaves that have followed it. It outlives the roles of its broker.
  *
  * <p>Threads: any.
  */
 public final class OtherMembers implements LogCopies {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
-    private static final int MAX_REMEMBERED = 16;
     private static final ReadLogResponseHeader NO_HISTORY = new ReadLogResponseHeader(0, 0, 0);
 
     /**
@@ -42,17 +42,24 @@ public final class OtherMembers implements LogCopies {
     private final Machine machine;
     private final BooleanSupplier isReplicated;
     private final LongSupplier confirmedOffset;
-    private final Map<Long, String> slaves = new ConcurrentSkipListMap<>(); // by id
+    private final MembersFile ofThisSite;
+    private volatile Optional<String> standby = Optional.empty();
+    private volatile boolean hasMetOne;
     private volatile Supplier<Current> current;
     private volatile Optional<LogEpochs> epochs = Optional.empty();
 
     OtherMembers(
             MemberStore.Config config,
+            DurableFiles files,
             Machine machine,
             BooleanSupplier isReplicated,
             LongSupplier confirmedOffset) {
         this.config = config;
         this.machine = machine;
+        this.ofThisSite =
+                new MembersFile(
+                        new AtomicFile(files, config.configDir().resolve("members")),
+                        machine.clock());
         this.isReplicated = isReplicated;
         this.confirmedOffset = confirmedOffset;
         this.current = () -> new Current(config.nameServers(), Duration.ZERO, Optional.empty());
@@ -67,11 +74,34 @@ public final class OtherMembers implements LogCopies {
         epochs = Optional.of(ofLog);
     }
 
-    /** A slave that stops is waited for, although the name servers forget it at once. */
-    void met(long brokerId, String address) {
-        if (slaves.size() < MAX_REMEMBERED || slaves.containsKey(brokerId)) {
-            slaves.put(brokerId, address);
+    /** A member that stops is waited for, although the name servers forget it at once. May wait for the disk. */
+    public void met(String address) {
+        hasMetOne = true;
+        ofThisSite.with(List.of(address));
+    }
+
+    void metStandby(String address) {
+        hasMetOne = true;
+        standby = Optional.of(address);
+    }
+
+    /** Notes the members that are registered: slaves don't meet each other. */
+    void lookUp(Caller client) {
+        if (isReplicated.getAsBoolean() || config.isElected()) {
+            ofThisSite.with(registered(client));
         }
+    }
+
+    private List<String> registered(Caller client) {
+        GroupMembers.Known known =
+                new GroupMembers(
+                                config.identity(),
+                                current.get().nameServers(),
+                                client,
+                                machine.clock())
+                        .ask();
+        return Stream.concat(known.master().map(Master::address).stream(), known.slaves().stream())
+                .toList();
     }
 
     @Override
@@ -79,7 +109,7 @@ public final class OtherMembers implements LogCopies {
         return isReplicated.getAsBoolean()
                 || config.isElected()
                 || config.replication().isSynchronous()
-                || !slaves.isEmpty();
+                || hasMetOne;
     }
 
     @Override
@@ -89,20 +119,15 @@ public final class OtherMembers implements LogCopies {
 
     @Override
     public Session open() {
-        Current now = current.get();
         Caller client = machine.client();
-        Set<String> addresses = new LinkedHashSet<>();
-
-        GroupMembers.Known known =
-                new GroupMembers(config.identity(), now.nameServers(), client, machine.clock())
-                        .ask();
-        known.master().map(Master::address).ifPresent(addresses::add);
-        addresses.addAll(known.slaves());
+        List<String> registered = registered(client);
         // The other site has its own epochs, and may have confirmed what a forced switch has given
         // up.
-        Set<String> ofThisSite = Set.copyOf(addresses);
-        now.master().ifPresent(addresses::add);
-        addresses.addAll(slaves.values());
+        List<String> near = ofThisSite.with(registered);
+        Set<String> addresses = new LinkedHashSet<>(registered);
+        current.get().master().ifPresent(addresses::add);
+        standby.ifPresent(addresses::add);
+        addresses.addAll(near);
         addresses.remove(config.identity().address());
         var calls = new BrokerCalls(client, TIMEOUT, machine.clock());
         int fileBytes = config.store().commitLogFileBytes();
@@ -115,7 +140,7 @@ public final class OtherMembers implements LogCopies {
                                                 it,
                                                 calls,
                                                 fileBytes,
-                                                ofThisSite.contains(it)
+                                                near.contains(it)
                                                         ? this::historyAt
                                                         : at -> NO_HISTORY))
                         .toList(),

@@ -13,17 +13,13 @@ import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.replica.AttachReplicaRequestHeader;
-import io.apogeemq.remoting.protocol.replica.ReadLogRequestHeader;
-import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.store.commitlog.DamageReports;
 import io.apogeemq.store.repair.LogRepairs;
 import io.apogeemq.store.repair.Repairer;
 import io.apogeemq.store.replica.RecordMark;
-import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +29,7 @@ import java.util.stream.Collectors;
 /** Lends the log to members whose own is damaged, keeps damage from slaves, and shows the repairs of this one. */
 public final class RepairFeature {
 
-    private static final int MAX_READ_BYTES = 1 << 20;
+    private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(5);
     private static final int MAX_LISTED = 10;
     private static final long MASTER_ID = 0;
 
@@ -43,52 +39,15 @@ public final class RepairFeature {
     private final ConsumerOffsets offsets;
 
     public RepairFeature(
-            FeatureHost host, OtherMembers members, StatsFeature stats, OffsetFeature offsets) {
+            FeatureHost host, MemberStore store, StatsFeature stats, OffsetFeature offsets) {
         this.identity = host.identity();
         this.repairs = host.store().repairs();
-        this.members = members;
+        this.members = store.otherMembers();
         this.offsets = offsets.committed();
-        host.serve(READ_LOG, this::readLog, Permission.SERVER, ADMIN, ANY_ROLE);
+        host.serve(READ_LOG, store.lender()::readLog, Permission.SERVER, ADMIN, ANY_ROLE);
         host.onStart(repairs::tryAgain);
+        host.every(LOOKUP_INTERVAL, "members", () -> members.lookUp(host.client()), host.admin());
         stats.addStatusRows(this::statusRows);
-    }
-
-    private void readLog(RemotingCommand request, Reply reply) {
-        var header = ReadLogRequestHeader.read(request.fields());
-        if (!isMember(header.clusterName(), header.brokerName())) {
-            throw RequestRefused.invalid(
-                    "this is broker '"
-                            + identity.brokerName()
-                            + "' of cluster '"
-                            + identity.clusterName()
-                            + "', not '"
-                            + header.brokerName()
-                            + "' of '"
-                            + header.clusterName()
-                            + "'");
-        }
-        if (header.from() < 0 || header.maxBytes() <= 0) {
-            throw RequestRefused.invalid(
-                    "from '"
-                            + header.from()
-                            + "' must be at least 0, and maxBytes '"
-                            + header.maxBytes()
-                            + "' at least 1");
-        }
-        try {
-            ByteBuffer read =
-                    repairs.read(header.from(), Math.min(header.maxBytes(), MAX_READ_BYTES));
-            byte[] bytes = new byte[read.limit()];
-            read.get(0, bytes);
-            reply.succeed(members.historyAt(header.from()), bytes);
-        } catch (IOException e) {
-            reply.fail(ResponseCode.SYSTEM_ERROR, "the log can't be read: " + e.getMessage());
-        }
-    }
-
-    private boolean isMember(String clusterName, String brokerName) {
-        return clusterName.equals(identity.clusterName())
-                && brokerName.equals(identity.brokerName());
     }
 
     /**
@@ -98,13 +57,16 @@ public final class RepairFeature {
     RequestProcessor repairingFirst(RequestProcessor attach) {
         return (request, reply) -> {
             var header = AttachReplicaRequestHeader.read(request.fields());
+            Replication.requireSameName(identity, header.clusterName(), header.brokerName());
             boolean isStandby = request.code() == RequestCode.ATTACH_STANDBY;
             // A master that fetches the end of its log can't wait: it would have to answer the
             // repair.
-            if (isMember(header.clusterName(), header.brokerName())
-                    && (isStandby || header.brokerId() != MASTER_ID)
-                    && header.isAtEnd()) {
-                members.met(isStandby ? Standbys.ID : header.brokerId(), header.brokerAddr());
+            if ((isStandby || header.brokerId() != MASTER_ID) && header.isAtEnd()) {
+                if (isStandby) {
+                    members.metStandby(header.brokerAddr());
+                } else {
+                    members.met(header.brokerAddr());
+                }
                 repairs.expectCopies();
                 List<RecordMark> marks = Marks.read(request.body().nioBuffer());
                 long last = marks.isEmpty() ? header.logEnd() : marks.get(0).physicalOffset();

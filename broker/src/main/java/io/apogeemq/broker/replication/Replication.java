@@ -217,7 +217,7 @@ public final class Replication implements AutoCloseable {
     public void attach(RemotingCommand request, Reply reply) {
         AttachReplicaRequestHeader header = AttachReplicaRequestHeader.read(request.fields());
         boolean isStandby = request.code() == RequestCode.ATTACH_STANDBY;
-        requireSameName(header);
+        requireSameName(identity, header.clusterName(), header.brokerName());
         if (isStandby) {
             standbys.admit(request.fields().requireString(Standbys.SITE_FIELD));
         } else {
@@ -272,18 +272,18 @@ public final class Replication implements AutoCloseable {
                         .orElse(new byte[0]));
     }
 
-    private void requireSameName(AttachReplicaRequestHeader header) {
-        if (!header.clusterName().equals(identity.clusterName())
-                || !header.brokerName().equals(identity.brokerName())) {
+    static void requireSameName(BrokerIdentity identity, String clusterName, String brokerName) {
+        if (!clusterName.equals(identity.clusterName())
+                || !brokerName.equals(identity.brokerName())) {
             throw RequestRefused.invalid(
                     "this is broker '"
                             + identity.brokerName()
                             + "' of cluster '"
                             + identity.clusterName()
                             + "', not '"
-                            + header.brokerName()
+                            + brokerName
                             + "' of '"
-                            + header.clusterName()
+                            + clusterName
                             + "'");
         }
     }

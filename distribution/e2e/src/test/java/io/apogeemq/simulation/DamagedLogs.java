@@ -5,12 +5,14 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Members of a healthy cluster return with changed bytes, a lost file or a shortened file in their logs. One member
- * is spared, and has every message. A consumer that reads any of them from the start must get all.
+ * Members of a healthy cluster return with changed bytes, a lost file or a shortened file in their logs. Any of them
+ * may be hit, as long as each record stays intact on one. A consumer that reads any of them from the start must get all.
  */
 final class DamagedLogs {
 
@@ -18,6 +20,7 @@ final class DamagedLogs {
     private static final long LONGEST_DOWN = 4 * Timeline.SECOND;
 
     private static final long PATIENCE = 30 * Timeline.SECOND;
+    private static final int PAGE_BYTES = 4096;
 
     private enum Kind {
         CHANGED_BYTE,
@@ -53,16 +56,21 @@ final class DamagedLogs {
         long newest = files.get(files.size() - 1);
         time.sleep(Timeline.SECOND); // an asynchronous slave has them too
         List<BrokerHost> victims = new ArrayList<>();
-        BrokerHost spared = time.anyOf(brokers);
+        List<Hit> hits = new ArrayList<>();
         for (BrokerHost broker : brokers) {
             long file = time.anyOf(files);
             // An asynchronous master promises nothing for the end of its log.
-            boolean mayHit =
-                    file < newest || (newest > 0 && layout.kind() != Layout.Kind.ASYNC_MASTER);
-            if (broker != spared && mayHit) {
-                victims.add(broker);
-                damage(broker, file);
+            if (file < newest || (newest > 0 && layout.kind() != Layout.Kind.ASYNC_MASTER)) {
+                hits.add(draw(broker, file));
             }
+        }
+        if (hits.size() == brokers.size()
+                && hits.stream().anyMatch(one -> hits.stream().allMatch(one::touches))) {
+            hits.remove(time.random().nextInt(hits.size()));
+        }
+        for (Hit hit : hits) {
+            victims.add(hit.broker());
+            damage(hit);
         }
         while (!victims.isEmpty()) {
             BrokerHost victim = victims.remove(time.random().nextInt(victims.size()));
@@ -70,10 +78,36 @@ final class DamagedLogs {
         }
     }
 
-    private void damage(BrokerHost broker, long file) {
+    /** @param from with {@code to}, the records that it destroys */
+    private record Hit(BrokerHost broker, Kind kind, long file, int position, long from, long to) {
+
+        /** A copy needs the record behind the damage too, which proves its history. */
+        boolean touches(Hit other) {
+            return from <= other.to && other.from <= to;
+        }
+    }
+
+    private Hit draw(BrokerHost broker, long file) {
         Kind kind = time.anyOf(List.of(Kind.values()));
         ByteBuffer bytes = broker.log().get(file);
-        int position = time.random().nextInt(usedBytes(bytes));
+        NavigableSet<Integer> borders = borders(bytes);
+        int position = kind == Kind.LOST_FILE ? 0 : time.random().nextInt(borders.last());
+        int last =
+                switch (kind) {
+                    case CHANGED_BYTE -> position;
+                    case ZEROED_PAGE -> position + PAGE_BYTES - 1;
+                    case LOST_FILE, SHORTENED_FILE -> bytes.limit();
+                };
+        int end = last < borders.last() ? borders.higher(last) : bytes.limit();
+        return new Hit(broker, kind, file, position, file + borders.floor(position), file + end);
+    }
+
+    private void damage(Hit hit) {
+        BrokerHost broker = hit.broker();
+        Kind kind = hit.kind();
+        long file = hit.file();
+        int position = hit.position();
+        ByteBuffer bytes = broker.log().get(file);
         log.info("FAULT {} broker={} file={} position={}", kind, broker, file, position);
         Path path = BrokerHost.logFile(file);
         broker.restartWith(
@@ -87,23 +121,23 @@ final class DamagedLogs {
                                 disk.damage(
                                         path,
                                         position,
-                                        new byte[Math.min(4096, bytes.limit() - position)]);
+                                        new byte[Math.min(PAGE_BYTES, bytes.limit() - position)]);
                         case LOST_FILE -> disk.remove(path);
                         case SHORTENED_FILE -> disk.truncate(path, position);
                     }
                 });
     }
 
-    /** Nothing reads the bytes behind the header of a filler. */
-    private static int usedBytes(ByteBuffer file) {
+    /** Where records begin and end. Nothing reads the bytes behind the header of a filler. */
+    private static NavigableSet<Integer> borders(ByteBuffer file) {
+        NavigableSet<Integer> borders = new TreeSet<>(List.of(0));
         int at = 0;
         while (at + RecordLayout.BLANK_BYTES <= file.limit() && file.getInt(at) > 0) {
-            if (file.getInt(at + RecordLayout.MAGIC) == RecordLayout.MAGIC_BLANK) {
-                return at + RecordLayout.BLANK_BYTES;
-            }
+            boolean isFiller = file.getInt(at + RecordLayout.MAGIC) == RecordLayout.MAGIC_BLANK;
+            borders.add(at + (isFiller ? RecordLayout.BLANK_BYTES : file.getInt(at)));
             at += file.getInt(at);
         }
-        return at;
+        return borders;
     }
 
     private void readAll(BrokerHost broker, List<String> messages, long struckAt) {

@@ -17,10 +17,13 @@ public final class ProcessorTable {
     public static final ProcessorTable NONE = builder().build();
 
     private final IntObjectMap<Route> routes;
+    private final Route others; // null: other codes are unsupported
     private final Runnable publish;
     private final RequestTimes times;
 
-    private ProcessorTable(IntObjectMap<Route> routes, Runnable publish, RequestTimes times) {
+    private ProcessorTable(
+            IntObjectMap<Route> routes, Route others, Runnable publish, RequestTimes times) {
+        this.others = others;
         this.times = times;
         this.routes = routes;
         this.publish = publish;
@@ -38,7 +41,14 @@ public final class ProcessorTable {
 
     /** The route of a request code, or null if it is unsupported. */
     public Route route(int requestCode) {
-        return routes.get(requestCode);
+        Route route = routes.get(requestCode);
+        return route != null ? route : others;
+    }
+
+    /** This table, with another answer than "not supported" to the codes that it lacks. */
+    public ProcessorTable refusingOthers(int responseCode, String remark) {
+        var refusal = new Route((request, reply) -> reply.fail(responseCode, remark), null);
+        return new ProcessorTable(routes, refusal, publish, times);
     }
 
     /** Publishes the work staged on this io thread, see {@link Builder#beforeAnswers}. */
@@ -192,7 +202,7 @@ public final class ProcessorTable {
         public ProcessorTable build() {
             IntObjectMap<Route> copy = new IntObjectHashMap<>(Math.max(8, routes.size() * 2));
             copy.putAll(routes);
-            return new ProcessorTable(copy, publish, times);
+            return new ProcessorTable(copy, null, publish, times);
         }
 
         private Builder put(int requestCode, Route route) {

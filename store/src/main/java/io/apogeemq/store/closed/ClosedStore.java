@@ -68,6 +68,11 @@ public final class ClosedStore {
         }
     }
 
+    /** How much of the log the last checkpoint has found on disk; no recovery truncates it. */
+    public long flushedOffset() throws IOException {
+        return StoreCheckpoint.read(files, layout.checkpointFile()).found().flushedOffset();
+    }
+
     /** How much of the log a synchronous master is known to have confirmed; opening the store may lower it. */
     public long confirmedOffset() throws IOException {
         return ConfirmedFile.read(files, layout.confirmedFile());
@@ -245,7 +250,7 @@ public final class ClosedStore {
     }
 
     private void refuseMessages(List<LogFile> log) throws IOException {
-        long flushed = StoreCheckpoint.read(files, layout.checkpointFile()).found().flushedOffset();
+        long flushed = flushedOffset();
         boolean hasMessages = log.isEmpty() ? flushed > 0 : flushed > log.get(0).firstOffset();
         try (LogPeek peek = new LogPeek(files, log, new RecordScanner(), bytes -> {})) {
             for (LogFile file : log) {

@@ -196,9 +196,7 @@ public final class LogRepairs implements AutoCloseable {
     /** Unverified bytes of this log for another member, up to the end of their file. */
     public ByteBuffer read(long from, int maxBytes) throws IOException {
         long length = Math.min(maxBytes, commitLog.writtenOffset() - from);
-        return length <= 0
-                ? ByteBuffer.allocate(0)
-                : repairer.files().read(from, (int) length).bytes();
+        return length <= 0 ? ByteBuffer.allocate(0) : repairer.read(from, (int) length);
     }
 
     /** Where the last intact record begins that ends at or below an offset; else the log. */

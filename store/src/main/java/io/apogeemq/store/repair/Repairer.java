@@ -9,6 +9,7 @@ import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,6 +115,22 @@ public final class Repairer {
         }
     }
 
+    /** Repairs the damage between two records, if others follow it. Takes the store's lock for that. */
+    public void repairClosed(long from, long until) throws IOException {
+        Closeable lock = files.lock(layout.lockFile());
+        try {
+            var found = StoreCheckpoint.read(files, layout.checkpointFile()).found();
+            repair(from, until, Long.MAX_VALUE, new RecordScanner(found::checksumsFrom));
+        } finally {
+            lock.close();
+        }
+    }
+
+    /** Unverified bytes of the log, up to the end of their file. Safe for any thread. */
+    public ByteBuffer read(long from, int maxBytes) throws IOException {
+        return files().read(from, maxBytes).bytes();
+    }
+
     /**
      * Repairs all damage from a record boundary on. All calls before the store opens share one patience.
      *
@@ -198,7 +215,7 @@ public final class Repairer {
         return Damage.find(files(), fileBytes, scanner, from, until, limit);
     }
 
-    FileCopy files() throws IOException {
+    private FileCopy files() throws IOException {
         return new FileCopy("this store", files, LogFile.of(files, layout.commitLogDir()));
     }
 

@@ -52,11 +52,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -71,8 +71,8 @@ public final class BrokerGroup implements AutoCloseable {
             new RemotingClient(
                     ClientConfig.DEFAULT, loops, ProcessorTable.NONE, ConnectionListener.NONE);
     private final NamesrvServer namesrv;
-    private final Map<String, BrokerServer> members = new HashMap<>(); // by folder
-    private final Map<String, FillingDisk> disks = new HashMap<>(); // by folder
+    private final Map<String, BrokerServer> members = new ConcurrentHashMap<>(); // by folder
+    private final Map<String, FillingDisk> disks = new ConcurrentHashMap<>(); // by folder
     private ControllerServer controller; // null: none
     private String controllers;
     private Machine machine = Machine.of(loops);
@@ -256,6 +256,12 @@ public final class BrokerGroup implements AutoCloseable {
                 .sending(Producer.builder().nameServers(nameServers()).group("T"))
                 .checker(checker)
                 .build();
+    }
+
+    /** The code with which a local port answers a client's heartbeat. */
+    int answerAt(int port) {
+        var request = RemotingCommand.request(RequestCode.HEART_BEAT, CommandHeader.EMPTY);
+        return call("127.0.0.1:" + port, request, RemotingCommand::code);
     }
 
     /** The rows of {@code brokerStatus}. */

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.CommandLineRun;
@@ -14,17 +15,24 @@ import io.apogeemq.client.producer.Producer;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.LogDamage;
+import io.apogeemq.remoting.code.ResponseCode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.RandomAccessFile;
+import java.net.ConnectException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LogRepairTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Executor THREAD = task -> new Thread(task).start();
 
     @TempDir Path directory;
     private BrokerGroup group;
@@ -107,6 +116,41 @@ class LogRepairTest {
     }
 
     @Test
+    void membersThatStartAtOnceRepairEachOther() throws Exception {
+        await().atMost(PATIENCE).until(() -> knowsMembers("a") && knowsMembers("b"));
+        int port = group.member("a").port();
+        String[] a = stopAndDamageForTheStart("a", 100);
+        String[] b = stopAndDamageForTheStart("b", 200);
+
+        var master = CompletableFuture.supplyAsync(() -> startMaster(a), THREAD);
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() -> group.answerAt(port - 2) == ResponseCode.SERVICE_NOT_AVAILABLE);
+        assertThrows(ConnectException.class, () -> new Socket("127.0.0.1", port).close());
+        var slave = CompletableFuture.runAsync(() -> startSlave("b", 1, b), THREAD);
+
+        slave.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        BrokerServer started = master.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        assertTrue(isIntact("a", 100));
+        assertTrue(isIntact("b", 200));
+        group.awaitMaster(started, 1);
+        assertEquals(sent, traffic.consume(300));
+    }
+
+    /** Returns the settings for the next start, which has to read the whole log. */
+    private String[] stopAndDamageForTheStart(String member, int message) throws IOException {
+        int port = group.member(member).port();
+        group.stop(member);
+        damage(member, message);
+        Files.delete(store(member).resolve("checkpoint"));
+        return new String[] {"listenPort=" + port, "logRepairTimeout=2m"};
+    }
+
+    private boolean knowsMembers(String member) {
+        return Files.exists(store(member).resolve("config/members"));
+    }
+
+    @Test
     void readersGoOnWhenTheTimeIsOverAndDoctorNamesThem() throws Exception {
         group.stop("b");
         group.stop("a");
@@ -140,7 +184,7 @@ class LogRepairTest {
         group.stop("a");
         sendWithNewSlave("b", 1000);
         List<String> own = sendWithNewSlave("a", 2000);
-        BrokerServer master = startMaster();
+        BrokerServer master = startMaster("logRepairTimeout=300"); // two slaves are gone
         startSlave("b", 1);
         int from = positionOf("a", 298);
         int to = logOf("a").indexOf(own.get(8));
@@ -199,6 +243,19 @@ class LogRepairTest {
     }
 
     @Test
+    void aTopicMovesWithAMessageThatIsDamagedAtItsSource() throws Exception {
+        group.stop("a");
+        damage("a", 150);
+        group.awaitMaster(startMaster(), 1);
+        group.awaitMaster(group.start("target", "brokerName=target"), 0);
+
+        group.admin("topicMove", "-t", "Orders", "--to", "target", "--finish");
+
+        assertEquals(sent, traffic.consume(300));
+        assertTrue(isIntact("a", 150));
+    }
+
+    @Test
     void aSlaveRepairsWhatItsVerificationFinds() throws Exception {
         damage("b", 150);
 
@@ -232,8 +289,8 @@ class LogRepairTest {
         return group.startMaster("a", Patience.with(settings));
     }
 
-    private void startSlave(String folder, int id) {
-        group.startSlave(folder, id, Patience.with());
+    private void startSlave(String folder, int id, String... settings) {
+        group.startSlave(folder, id, Patience.with(settings));
     }
 
     /** Lets a member lead for ten messages, which a slave confirms that is never seen again. */

@@ -1,0 +1,82 @@
+package io.apogeemq.broker.replication;
+
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.io.AtomicFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file {@code members}: the addresses of the other members at this site, one a line, the most recently seen first.
+ * The name servers don't know a member that is down or still starting.
+ *
+ * <p>Threads: any that may wait for the disk; guarded by this.
+ */
+final class MembersFile {
+
+    private static final Logger log = LoggerFactory.getLogger(MembersFile.class);
+
+    private static final int MAX_MEMBERS = 16;
+
+    /** Only the time in which this broker runs counts. */
+    private static final Duration FORGOTTEN_AFTER = Duration.ofDays(1);
+
+    private final AtomicFile file;
+    private final Clock clock;
+    private final Map<String, Long> seenNanos = new TreeMap<>();
+    private Set<String> saved; // null until the file is read
+
+    MembersFile(AtomicFile file, Clock clock) {
+        this.file = file;
+        this.clock = clock;
+    }
+
+    /** Notes the members that were just seen, and returns all. */
+    synchronized List<String> with(Collection<String> seen) {
+        if (saved == null) {
+            read();
+        }
+        long now = clock.nanoTime();
+        seen.forEach(it -> seenNanos.put(it, now));
+        seenNanos.values().removeIf(it -> now - it > FORGOTTEN_AFTER.toNanos());
+        List<String> all =
+                seenNanos.keySet().stream()
+                        .sorted(Comparator.comparingLong(it -> now - seenNanos.get(it)))
+                        .limit(MAX_MEMBERS)
+                        .toList();
+        seenNanos.keySet().retainAll(all);
+        try {
+            if (!saved.equals(seenNanos.keySet())) {
+                file.replace((String.join("\n", all) + "\n").getBytes(StandardCharsets.UTF_8));
+                saved = Set.copyOf(all);
+            }
+        } catch (IOException e) {
+            log.warn(
+                    "a file can't be written, check the disk file={} why={}",
+                    file.path(),
+                    e.toString());
+        }
+        return all;
+    }
+
+    private void read() {
+        try {
+            long now = clock.nanoTime();
+            new String(file.read(bytes -> true).orElse(new byte[0]), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(it -> it.matches("\\S+:\\d{1,5}"))
+                    .forEach(it -> seenNanos.putIfAbsent(it, now - seenNanos.size()));
+        } catch (IOException e) {
+            log.warn("a file can't be read, check the disk file={}", file.path(), e);
+        }
+        saved = Set.copyOf(seenNanos.keySet());
+    }
+}
