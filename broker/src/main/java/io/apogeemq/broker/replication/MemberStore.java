@@ -204,10 +204,9 @@ public final class MemberStore implements AutoCloseable {
                 markIncomplete();
             }
             long whole = closed.wholeBelow();
-            // What was confirmed is missing because of damage, and no other member may have the
-            // rest.
-            if ((isSync || !hadPowerCut) && whole < confirmedAtStart) {
-                repairer.repairClosed(whole, confirmedAtStart - 1);
+            // A hole that no power cut explains is damage, and only this log may have the rest.
+            if (!hadPowerCut || (isSync && whole < confirmedAtStart)) {
+                repairer.repairClosed(whole, hadPowerCut ? confirmedAtStart - 1 : Long.MAX_VALUE);
                 whole = closed.wholeBelow();
             }
             closed.truncate(whole);

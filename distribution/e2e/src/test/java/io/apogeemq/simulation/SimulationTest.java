@@ -38,6 +38,12 @@ class SimulationTest {
         Scenario.play(seed, false);
     }
 
+    /** A slave truncated its log at a changed byte, and the master had lost the records behind it. */
+    @Test
+    void damageBehindTheCheckpointIsRepairedBeforeATruncation() {
+        Scenario.play(641, false);
+    }
+
     @Test
     void aSeedAlwaysHasTheSameHistory() {
         for (long seed = 1; seed <= (Nightly.IS_ON ? 20 : 2); seed++) {
