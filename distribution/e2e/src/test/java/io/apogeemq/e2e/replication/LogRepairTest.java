@@ -249,7 +249,7 @@ class LogRepairTest {
         group.awaitMaster(startMaster(), 1);
         group.awaitMaster(group.start("target", "brokerName=target"), 0);
 
-        group.admin("topicMove", "-t", "Orders", "--to", "target", "--finish");
+        group.admin("topicMove", "-t", "Orders", "--to", "target", "--finish", "--routeWait", "0");
 
         assertEquals(sent, traffic.consume(300));
         assertTrue(isIntact("a", 150));
