@@ -90,7 +90,8 @@ final class RunCache {
 
     /**
      * Notes a read. At the first one of a run, returns how many runs should be fetched behind it; else 0.
-     * That number doubles whenever a reader that comes from the run before has had to wait.
+     * That number doubles whenever a reader that comes from the run before has had to wait. It stays within the queue's
+     * share of the room: runs beyond that would be evicted before their turn.
      */
     synchronized int noteRead(Run run) {
         if (byUse.replace(run, true) == null || run.runsAhead >= 0) {
@@ -99,11 +100,12 @@ final class RunCache {
         unreadBytes -= run.bytes;
         Run before = findOrNull(run.queue, run.from - 1);
         int soFar = before == null ? -1 : before.runsAhead;
+        int share = (int) Math.max(1, maxBytes * 2 / 3 / Run.BYTES / byQueue.size());
         run.runsAhead =
                 soFar < 0
                         ? 0
                         : Math.min(
-                                MAX_RUNS_AHEAD,
+                                Math.min(MAX_RUNS_AHEAD, share),
                                 run.wasAwaited ? 2 * soFar + 2 : Math.max(1, soFar));
         return run.runsAhead;
     }

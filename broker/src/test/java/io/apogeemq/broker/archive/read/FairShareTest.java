@@ -11,6 +11,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.FailingTasks;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -74,6 +75,23 @@ class FairShareTest {
         assertEquals(12 * modest.bytes, cache.bytes());
         assertTrue(cache.hasRoomAhead(run("other", 1)));
         assertFalse(cache.hasRoomAhead(run("greedy", 100)));
+    }
+
+    @Test
+    void aQueueReadsAheadNoMoreThanItsShare() {
+        var cache = new RunCache(30L * Run.BYTES);
+        for (int queueId = 1; queueId < 4; queueId++) {
+            cache.add(Run.gap(new Run.Queue("T", "T", queueId), 0, 0, 1));
+        }
+        List<Integer> ahead = new ArrayList<>();
+
+        for (int i = 0; i < 5; i++) {
+            Run awaited = cache.add(run("T", i));
+            awaited.wasAwaited = true;
+            ahead.add(cache.noteRead(awaited));
+        }
+
+        assertEquals(List.of(0, 2, 5, 5, 5), ahead);
     }
 
     @Test
