@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -14,13 +15,17 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.zip.CRC32;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
@@ -33,6 +38,9 @@ final class Bucket implements ObjectStore {
 
     private static final int RANGE_NOT_SATISFIABLE = 416;
 
+    /** The CRC is tried again after so many uploads with MD5: its failure may have had another cause. */
+    private static final int UPLOADS_BETWEEN_TRIES = 100;
+
     private interface Call<T> {
         T make() throws IOException;
     }
@@ -41,6 +49,7 @@ final class Bucket implements ObjectStore {
     private final String place;
     private final String bucket;
     private final String prefix;
+    private final AtomicInteger uploadsWithMd5 = new AtomicInteger(); // that are still to come
 
     Bucket(S3Client client, ArchiveLocation location) {
         this.client = client;
@@ -49,17 +58,41 @@ final class Bucket implements ObjectStore {
         this.prefix = location.prefix();
     }
 
+    /** The server must verify an upload, so that the log is not deleted for bytes that were damaged on the way. */
     @Override
     public void put(String name, List<byte[]> parts) throws IOException {
-        long length = parts.stream().mapToLong(it -> it.length).sum();
+        boolean triesCrc = uploadsWithMd5.get() <= 0;
+        if (triesCrc && isStoredWithCrc(name, parts)) {
+            return;
+        }
         String md5 = md5Of(parts);
-        call(
-                "written",
-                () ->
-                        client.putObject(
-                                it -> it.bucket(bucket).key(prefix + name).contentMD5(md5),
-                                RequestBody.fromContentProvider(
-                                        () -> joined(parts), length, "application/octet-stream")));
+        call("written", () -> upload(name, parts, it -> it.contentMD5(md5)));
+        uploadsWithMd5.updateAndGet(left -> triesCrc ? UPLOADS_BETWEEN_TRIES : left - 1);
+    }
+
+    /**
+     * MD5 takes a quarter of the CPU time of archiving, and a CRC next to none. But some servers refuse the CRC, each
+     * in its own way, and others ignore it. One that has verified it names it in the answer.
+     */
+    private boolean isStoredWithCrc(String name, List<byte[]> parts) {
+        var crc = new CRC32();
+        parts.forEach(crc::update);
+        String sum =
+                base64(ByteBuffer.allocate(Integer.BYTES).putInt((int) crc.getValue()).array());
+        try {
+            return sum.equals(upload(name, parts, it -> it.checksumCRC32(sum)).checksumCRC32());
+        } catch (SdkException | UncheckedIOException e) {
+            return false; // if the CRC is not the cause, the upload with MD5 reports it
+        }
+    }
+
+    private PutObjectResponse upload(
+            String name, List<byte[]> parts, Consumer<PutObjectRequest.Builder> checksum) {
+        long length = parts.stream().mapToLong(it -> it.length).sum();
+        return client.putObject(
+                it -> checksum.accept(it.bucket(bucket).key(prefix + name)),
+                RequestBody.fromContentProvider(
+                        () -> joined(parts), length, "application/octet-stream"));
     }
 
     private static InputStream joined(List<byte[]> parts) {
@@ -67,15 +100,18 @@ final class Bucket implements ObjectStore {
                 Collections.enumeration(parts.stream().map(ByteArrayInputStream::new).toList()));
     }
 
-    /** The server refuses bytes that were damaged on the way, so the log is not deleted for them. */
     private static String md5Of(List<byte[]> parts) throws IOException {
         try {
             MessageDigest md5 = MessageDigest.getInstance("MD5");
             parts.forEach(md5::update);
-            return Base64.getEncoder().encodeToString(md5.digest());
+            return base64(md5.digest());
         } catch (NoSuchAlgorithmException e) {
             throw new IOException("this JVM has no MD5, which uploads need", e);
         }
+    }
+
+    private static String base64(byte[] bytes) {
+        return Base64.getEncoder().encodeToString(bytes);
     }
 
     @Override

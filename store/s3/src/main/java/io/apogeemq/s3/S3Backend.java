@@ -35,8 +35,7 @@ public final class S3Backend implements ObjectStore.S3 {
                                 it ->
                                         it.retryStrategy(AwsRetryStrategy.standardRetryStrategy())
                                                 .apiCallAttemptTimeout(ATTEMPT_TIMEOUT))
-                        // Many compatible servers reject the SDK's own checksums and chunks. All
-                        // know Content-MD5.
+                        // Many compatible servers reject the SDK's own checksums and chunks.
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                         .serviceConfiguration(it -> it.chunkedEncodingEnabled(false));

@@ -26,11 +26,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The answers that S3's documentation describes, and that a real server rarely gives, from a scripted one. */
 class BucketTest {
 
     private static final String SECRET = "secret-of-the-test";
+
+    private static final String CRC = "x-amz-checksum-crc32";
+    private static final List<byte[]> PARTS = List.of("ab".getBytes(UTF_8), "c".getBytes(UTF_8));
+    private static final String WITH_CRC = " crc NSRBwg== abc";
+    private static final String WITH_MD5 = " md5 kAFQmDzST7DWlj99KOF/cg== abc";
 
     private final Queue<HttpHandler> script = new ConcurrentLinkedQueue<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
@@ -53,13 +59,15 @@ class BucketTest {
                     try (exchange) {
                         String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
                         String md5 = exchange.getRequestHeaders().getFirst("Content-MD5");
+                        String crc = exchange.getRequestHeaders().getFirst(CRC);
                         String range = exchange.getRequestHeaders().getFirst("Range");
                         requests.add(
                                 exchange.getRequestMethod()
                                         + ' '
                                         + exchange.getRequestURI()
                                         + (range == null ? "" : ' ' + range)
-                                        + (md5 == null ? "" : ' ' + md5 + ' ' + body));
+                                        + (md5 == null ? "" : " md5 " + md5 + ' ' + body)
+                                        + (crc == null ? "" : " crc " + crc + ' ' + body));
                         script.remove().handle(exchange);
                     }
                 });
@@ -91,12 +99,52 @@ class BucketTest {
     void repeatsAnUploadWithTheSameBytesAfterThrottlingAndALostAnswer() throws IOException {
         thenError(503, "SlowDown");
         script.add(exchange -> {}); // closes the connection
+        thenCrc("NSRBwg==");
+
+        bucket.put("c/%a|b", PARTS);
+
+        String put = "PUT /bucket/mq/c/%25a%7Cb" + WITH_CRC;
+        assertEquals(List.of(put, put, put), requests);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ignores", "refuses", "miscounts"})
+    void usesMd5WithAServerThatDoesNotConfirmTheCrc(String way) throws IOException {
+        switch (way) {
+            case "ignores" -> then(200, "");
+            case "refuses" -> thenError(400, "InvalidArgument");
+            default -> thenCrc("AAAAAA==");
+        }
+        then(200, "");
         then(200, "");
 
-        bucket.put("c/%a|b", List.of("ab".getBytes(UTF_8), "c".getBytes(UTF_8)));
+        bucket.put("a", PARTS);
+        bucket.put("b", PARTS);
 
-        String put = "PUT /bucket/mq/c/%25a%7Cb kAFQmDzST7DWlj99KOF/cg== abc";
-        assertEquals(List.of(put, put, put), requests);
+        assertEquals(
+                List.of(
+                        "PUT /bucket/mq/a" + WITH_CRC,
+                        "PUT /bucket/mq/a" + WITH_MD5,
+                        "PUT /bucket/mq/b" + WITH_MD5),
+                requests);
+    }
+
+    @Test
+    void anUploadThatNoChecksumConfirmsFails() {
+        then(200, "");
+        thenError(400, "InvalidDigest");
+
+        IOException failure = assertThrows(IOException.class, () -> bucket.put("a", PARTS));
+
+        assertTrue(failure.getMessage().contains("InvalidDigest"), failure.getMessage());
+    }
+
+    private void thenCrc(String crc) {
+        script.add(
+                exchange -> {
+                    exchange.getResponseHeaders().add(CRC, crc);
+                    answer(exchange, 200, "");
+                });
     }
 
     @Test

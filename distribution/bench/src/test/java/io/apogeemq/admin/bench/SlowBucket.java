@@ -10,18 +10,22 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
  * A distant S3 server for {@code measure-archive}: {@code PORT FOLDER MILLIS}. It answers each request after that
- * time, and prints the size of each range that it serves. It checks no signature, and lists nothing.
+ * time, and prints the size of each range that it serves. It checks no signature or checksum, and lists nothing.
  */
 public final class SlowBucket {
     private static final byte[] EMPTY_LIST =
             "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>"
                     .getBytes(StandardCharsets.UTF_8);
+
+    /** Amazon's answer to an upload repeats this header. */
+    private static final String CRC = "x-amz-checksum-crc32";
 
     private SlowBucket() {}
 
@@ -52,6 +56,8 @@ public final class SlowBucket {
         String range = exchange.getRequestHeaders().getFirst("Range");
         if (exchange.getRequestMethod().equals("PUT")) {
             Files.copy(exchange.getRequestBody(), object, StandardCopyOption.REPLACE_EXISTING);
+            Optional.ofNullable(exchange.getRequestHeaders().getFirst(CRC))
+                    .ifPresent(it -> exchange.getResponseHeaders().add(CRC, it));
             exchange.sendResponseHeaders(200, -1);
         } else if (range == null) {
             exchange.sendResponseHeaders(200, EMPTY_LIST.length);
