@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** All ports of {@code mqstandalone}, and {@code mqadmin} as its client. */
@@ -128,19 +129,34 @@ class TlsPortsIT {
         return URI.create(line.substring(CONSOLE.length()).split(" ", 2)[0]);
     }
 
+    /** On a busy machine, the first handshake of a new JVM can outlast the tool's timeout. */
     private String clusterList(int exitCode, Map<String, String> tls) {
+        var output = new AtomicReference<String>();
+        Deadline.await(
+                () -> {
+                    try (OsProcess tool = startClusterList(tls)) {
+                        int actual = tool.awaitExit(Deadline.LONG);
+                        output.set(tool.out() + " " + tool.err());
+                        if (output.get().contains("no response from")) {
+                            return false;
+                        }
+                        assertEquals(exitCode, actual, tool::toString);
+                        return true;
+                    }
+                },
+                output::get);
+        return output.get();
+    }
+
+    private OsProcess startClusterList(Map<String, String> tls) {
         Map<String, String> environment = new HashMap<>(tls);
         environment.put("APOGEE_STATE_DIR", FOLDER.toString());
         String script = Install.shared().script("mqadmin").toString();
-        try (OsProcess tool =
-                OsProcess.start(
-                        "mqadmin",
-                        FOLDER,
-                        environment,
-                        List.of("sh", script, "clusterList", "-n", nameServer))) {
-            assertEquals(exitCode, tool.awaitExit(Deadline.LONG), tool::toString);
-            return tool.out() + " " + tool.err();
-        }
+        return OsProcess.start(
+                "mqadmin",
+                FOLDER,
+                environment,
+                List.of("sh", script, "clusterList", "-n", nameServer));
     }
 
     private static String get(Socket socket, String path) throws IOException {
