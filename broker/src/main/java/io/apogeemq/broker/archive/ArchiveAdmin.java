@@ -251,6 +251,7 @@ final class ArchiveAdmin {
     private void release() throws IOException {
         if (!archive.place.isEmpty()) {
             archive.takeovers.overrule();
+            upkeep.noteAccess();
         }
         journal.change(
                 () ->

@@ -49,8 +49,11 @@ final class Takeovers {
         }
     }
 
-    /** Fails if another site has taken over. Otherwise it sees to the marker of this one. */
-    void requireNone() throws IOException {
+    /**
+     * Fails if another site has taken over. Otherwise it sees to the marker of this one. In a folder, one of two
+     * simultaneous writes of that name would fail.
+     */
+    synchronized void requireNone() throws IOException {
         SiteSwitch last = lastSwitch.get();
         List<String> markers = markersFrom(last);
         boolean isMarked = markers.remove(markerOf(last));

@@ -50,6 +50,11 @@ final class Upkeep {
         nextSurveyNanos = host.clock().nanoTime();
     }
 
+    /** Call under the lock when a request has reached the archive, and no marker is left to stop this broker. */
+    void noteAccess() {
+        archive.problems.clear(ACCESS);
+    }
+
     long turn() {
         boolean isBusy = false;
         lock.lock();

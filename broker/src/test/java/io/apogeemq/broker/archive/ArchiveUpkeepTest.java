@@ -181,6 +181,43 @@ class ArchiveUpkeepTest {
     }
 
     @Test
+    void aReplacedSiteDeletesNothingUntilItIsReleased() throws IOException {
+        markTakeover();
+        List<String> before = broker.files();
+
+        broker.fixture.skip(Duration.ofDays(11));
+        broker.awaitProblem("by force");
+        assertEquals(before, broker.files());
+
+        succeeds(broker.change("release", ""));
+        until(() -> broker.files().isEmpty());
+    }
+
+    @Test
+    void anEmptyBrokerFindsWhatToAdoptAsSoonAsItIsReleased() throws IOException {
+        broker.close();
+        markTakeover();
+        broker =
+                new ArchivingBroker(
+                        directory.resolve("empty"), archive, "cleanResourceInterval=10000");
+        broker.awaitProblem("by force");
+
+        succeeds(broker.change("release", ""));
+
+        ArchiveStatus status = broker.status();
+        assertEquals(List.of(), status.problems());
+        assertEquals(
+                List.of(folder),
+                status.foreign().stream().map(ArchiveStatus.Foreign::folder).toList());
+        succeeds(broker.change("adopt", folder));
+    }
+
+    private void markTakeover() throws IOException {
+        Path markers = Files.createDirectory(archive.resolve("SampleCluster/brk-a/.takeovers"));
+        Files.createFile(markers.resolve("00000000004294967296-west.site"));
+    }
+
+    @Test
     void removesOnlyForeignObjectsAndOnlyOnRequest() throws IOException {
         List<String> own = broker.files();
         Files.write(archive.resolve(folder + "/000000000000-0a.apa"), new byte[3]);

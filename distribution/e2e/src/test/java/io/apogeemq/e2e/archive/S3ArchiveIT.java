@@ -18,6 +18,8 @@ import io.apogeemq.e2e.replication.BrokerGroup;
 import io.apogeemq.e2e.replication.Patience;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
+import io.apogeemq.store.archive.ArchiveLocation;
+import io.apogeemq.store.archive.ObjectStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -168,6 +170,33 @@ class S3ArchiveIT {
         group.stop("a");
 
         SeaweedFs.SDK_PROPERTIES.forEach(System::setProperty);
+        assertEquals(sent, dump(place));
+    }
+
+    @Test
+    void aMarkerOfATakeoverStopsTheMasterButNoDumpOrAdoption() throws IOException {
+        String place = "s3://" + SeaweedFs.BUCKET + "/replaced";
+        BrokerServer first = group.start("a", words(place));
+        group.awaitMaster(first, 0);
+        createTopicAndArchive(first.address());
+        String folder = status(first.address()).topics().get(0).folder();
+        group.stop("a");
+        try (ObjectStore bucket =
+                new ArchiveLocation(place, s3.endpoint(), SeaweedFs.REGION, true).open()) {
+            bucket.put(
+                    folder.substring(0, folder.indexOf(TOPIC))
+                            + ".takeovers/00000000004294967296-west%2F1.site",
+                    List.of(new byte[] {'\n'}));
+        }
+        assertEquals(sent, dump(place));
+
+        BrokerServer empty = group.start("b", words(place));
+        until(() -> status(empty.address()).problems().toString().contains("by force"));
+        group.admin("archiveRelease", "-b", empty.address());
+        group.admin("archiveAdopt", "-b", empty.address(), "--all");
+        until(() -> run("topicRoute", "-t", TOPIC).exitCode() == 0);
+        send(50);
+        awaitArchived(empty.address());
         assertEquals(sent, dump(place));
     }
 
