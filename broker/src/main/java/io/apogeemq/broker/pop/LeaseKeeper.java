@@ -31,7 +31,7 @@ final class LeaseKeeper implements AutoCloseable {
     private static final long EXPIRY_NANOS = Duration.ofMillis(100).toNanos();
     private static final long RECORD_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** After this wait for the archive, a message is not copied, but comes again from its queue. */
+    /** For all fetches of a batch, during which no other lease of its queue ends. Then the rest is not copied. */
     private static final long FETCH_NANOS = Duration.ofSeconds(10).toNanos();
 
     /** Copies between two looks at the orderly pops. */
@@ -184,13 +184,13 @@ final class LeaseKeeper implements AutoCloseable {
         }
         expireChannels();
         List<PopQueue> copiedFrom = new ArrayList<>();
-        List<PopQueue> watched = popped.watched();
-        postponed.keySet().retainAll(watched);
-        for (PopQueue queue : watched) {
+        postponed.keySet().removeIf(it -> it.leaseCount() == 0); // it may not be watched any more
+        for (PopQueue queue : popped.watched()) {
             Postponed before = postponed.get(queue);
-            if (before != null
-                    && !before.fetched.isDone()
-                    && clock.nanoTime() - before.untilNanos < 0) {
+            long now = clock.nanoTime();
+            long untilNanos = before == null ? now + FETCH_NANOS : before.untilNanos;
+            boolean isInTime = now - untilNanos < 0;
+            if (before != null && !before.fetched.isDone() && isInTime) {
                 continue;
             }
             postponed.remove(queue);
@@ -202,10 +202,8 @@ final class LeaseKeeper implements AutoCloseable {
                                     .filter(it -> queue.isEnding(it.offset()))
                                     .toList();
             boolean mayWait =
-                    before == null
-                            || (before.fetched.isDone()
-                                    && !before.fetched.isCompletedExceptionally());
-            int left = end(queue, ending, isPulled, mayWait);
+                    before == null || (isInTime && !before.fetched.isCompletedExceptionally());
+            int left = end(queue, ending, isPulled, mayWait, untilNanos);
             if (left > 0) {
                 copiedFrom.add(queue);
             }
@@ -223,7 +221,12 @@ final class LeaseKeeper implements AutoCloseable {
     }
 
     /** Returns how many messages have left the queue. */
-    private int end(PopQueue queue, List<Leased> ending, boolean isPulled, boolean mayWait) {
+    private int end(
+            PopQueue queue,
+            List<Leased> ending,
+            boolean isPulled,
+            boolean mayWait,
+            long untilNanos) {
         int left = 0;
         for (int i = 0; i < ending.size(); i++) {
             try {
@@ -233,10 +236,7 @@ final class LeaseKeeper implements AutoCloseable {
             } catch (ArchiveNotReady e) {
                 postponed.put(
                         queue,
-                        new Postponed(
-                                ending.subList(i, ending.size()),
-                                e.fetched(),
-                                clock.nanoTime() + FETCH_NANOS));
+                        new Postponed(ending.subList(i, ending.size()), e.fetched(), untilNanos));
                 break;
             }
         }

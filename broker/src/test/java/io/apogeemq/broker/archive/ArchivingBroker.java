@@ -197,7 +197,7 @@ public final class ArchivingBroker implements AutoCloseable {
         return Long.parseLong(fixture.status().get("commitLogMinOffset"));
     }
 
-    List<String> files() {
+    public List<String> files() {
         return filesIn(archive);
     }
 
