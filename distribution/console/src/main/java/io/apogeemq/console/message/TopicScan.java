@@ -61,8 +61,8 @@ final class TopicScan {
                     if (e.code() != ResponseCode.SYSTEM_BUSY) {
                         throw e;
                     }
-                    problems.add(e.getMessage()); // such as an archive that is down; other queues
-                    // may be in the log
+                    // The archive may be down, while other queues are in the log.
+                    problems.add(e.getMessage());
                     continue;
                 }
             } else {
