@@ -129,42 +129,41 @@ class ArchivedPopTest {
     }
 
     /** To open a named pipe blocks, as a hung mount does. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aLeaseThatWaitsForAHungArchiveComesAgain(boolean isStopped, @TempDir Path own)
+    @Test
+    void aLeaseThatWaitsForTheArchiveComesAgainAfterAStopOrAFailure(@TempDir Path own)
             throws Exception {
         Path place = Files.createDirectory(own.resolve("archive"));
         try (var archiving =
                 new ArchivingBroker(own.resolve("store"), place, "fileReservedTime=1")) {
             BrokerFixture hung = archiving.fixture;
             archiving.create("T", 1, "+retention=400d");
-            var group = new Popper(hung, "Hung", "T");
-            group.setGroup("'retryMaxTimes':0");
-            group.send(0, "first");
-            next(group, "invisibleTime", 24 * Popper.HOUR);
+            var stopped = new Popper(hung, "Stopped", "T");
+            var failed = new Popper(hung, "Failed", "T");
+            stopped.setGroup("'retryMaxTimes':0");
+            failed.setGroup("'retryMaxTimes':0");
+            stopped.send(0, "first");
+            next(stopped, "invisibleTime", 12 * Popper.HOUR);
+            next(failed, "invisibleTime", 24 * Popper.HOUR);
             archiving.deleteLog();
-            hung.restart();
             Path object = place.resolve(archiving.files().get(0));
             Path away = Files.move(object, own.resolve("away"));
             assertTrue(
                     new ProcessBuilder("mkfifo", object.toString()).start().waitFor(30, SECONDS));
 
-            hung.skip(Duration.ofHours(24));
+            hung.skip(Duration.ofHours(12));
             awaitThat(ArchivedPopTest::isFetching);
-            if (isStopped) {
-                hung.restart();
-            }
+            hung.restartAfter(Duration.ofHours(12));
+            awaitThat(ArchivedPopTest::isFetching);
             Path pipe = Files.move(object, own.resolve("pipe"));
             var writer = new RandomAccessFile(pipe.toFile(), "rw"); // the fetch now fails
             try (writer) {
                 awaitThat(
                         () ->
-                                isStopped
-                                        || new Samples(hung.broker())
-                                                        .value("apogee_pop_leases_expired_total")
-                                                == 1);
+                                new Samples(hung.broker()).value("apogee_pop_leases_expired_total")
+                                        == 1);
                 Files.move(away, object);
-                awaitThat(() -> comesAgain(group));
+                awaitThat(() -> comesAgain(stopped));
+                awaitThat(() -> comesAgain(failed));
             }
         }
     }
