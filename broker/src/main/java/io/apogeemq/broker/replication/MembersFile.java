@@ -33,6 +33,7 @@ final class MembersFile {
     private final Clock clock;
     private final Map<String, Long> seenNanos = new TreeMap<>();
     private Set<String> saved; // null until the file is read
+    private boolean hasWarned; // since the last write
 
     MembersFile(AtomicFile file, Clock clock) {
         this.file = file;
@@ -57,12 +58,16 @@ final class MembersFile {
             if (!saved.equals(seenNanos.keySet())) {
                 file.replace((String.join("\n", all) + "\n").getBytes(StandardCharsets.UTF_8));
                 saved = Set.copyOf(all);
+                hasWarned = false;
             }
         } catch (IOException e) {
-            log.warn(
-                    "a file can't be written, check the disk file={} why={}",
-                    file.path(),
-                    e.toString());
+            if (!hasWarned) {
+                log.warn(
+                        "a file can't be written, check the disk file={} why={}",
+                        file.path(),
+                        e.toString());
+            }
+            hasWarned = true;
         }
         return all;
     }
@@ -70,7 +75,8 @@ final class MembersFile {
     private void read() {
         try {
             long now = clock.nanoTime();
-            new String(file.read(bytes -> true).orElse(new byte[0]), StandardCharsets.UTF_8)
+            byte[] content = file.read(it -> it[it.length - 1] == '\n').orElse(new byte[0]);
+            new String(content, StandardCharsets.UTF_8)
                     .lines()
                     .filter(it -> it.matches("\\S+:\\d{1,5}"))
                     .forEach(it -> seenNanos.putIfAbsent(it, now - seenNanos.size()));
