@@ -1,6 +1,7 @@
 package io.apogeemq.broker.replication;
 
 import io.apogeemq.broker.config.BrokerIdentity;
+import io.apogeemq.common.access.AccessRules;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.common.config.ConfigValues;
@@ -137,6 +138,8 @@ public final class LogLender implements AutoCloseable {
                             () -> settings.bool(AccessKeys.LOG_ONLY),
                             identity.brokerName() + "@" + identity.address(),
                             identity.clusterName());
+            // The first user may have been deleted, or have another password by now.
+            guard.useRules(() -> AccessRules.NONE);
             readers = machine.workers("lend-read", 1, QUEUED_READS);
             ProcessorTable requests =
                     ProcessorTable.guardedBy(guard)

@@ -25,7 +25,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Servers in this process, each with settings and TLS of its own. A server that is started again under
- * its name has the same port and files. Used by one thread at a time.
+ * its name has the same port and files. Only servers that have run before may start at once.
  */
 final class SecuredCluster implements AutoCloseable {
     private static final String NAME_SERVER = "namesrv";
@@ -45,7 +45,7 @@ final class SecuredCluster implements AutoCloseable {
 
     private final Path directory;
     private final Map<String, Integer> ports = new HashMap<>();
-    private final Map<String, Runnable> stops = new LinkedHashMap<>();
+    private final Map<String, Runnable> stops = Collections.synchronizedMap(new LinkedHashMap<>());
 
     SecuredCluster(Path directory) {
         this.directory = directory;
