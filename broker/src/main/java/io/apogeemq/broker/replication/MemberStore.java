@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -154,6 +155,7 @@ public final class MemberStore implements AutoCloseable {
             return;
         }
         openWithoutHole();
+        truncateLostEnd();
         if (isSynchronous && lacksNameServers && (isIncomplete || store.offsets().max() == 0)) {
             throw new MqException(
                     ErrorCategory.BUSY,
@@ -169,6 +171,17 @@ public final class MemberStore implements AutoCloseable {
             store.start();
             catchUp.run(members, isSynchronous && isIncomplete ? SLAVES_TIMEOUT : Duration.ZERO);
             applyAll();
+        }
+    }
+
+    /** Recovery keeps an end that was flushed, even if its records are gone. {@link CatchUp} could not fetch them then. */
+    private void truncateLostEnd() throws IOException {
+        OptionalLong intactEnd = store.repairs().awaitRepairOfEnd();
+        if (intactEnd.isPresent()) {
+            markIncomplete();
+            close();
+            closed.truncate(intactEnd.getAsLong());
+            open();
         }
     }
 

@@ -52,8 +52,12 @@ final class LogMender implements AutoCloseable {
         this.onWritten = onWritten;
     }
 
-    /** Repairs what the copy has of a part of the damage, which begins between two records. */
-    void mend(LogSpan span, BooleanSupplier goesOn) throws IOException {
+    /**
+     * Repairs what the copy has of a part of the damage, which begins between two records.
+     *
+     * @return whether the copy continues this log with more records, which may be of another history
+     */
+    boolean mend(LogSpan span, BooleanSupplier goesOn) throws IOException {
         long boundary = span.from();
         long at = span.from();
         while (at < span.to() && goesOn.getAsBoolean()) {
@@ -72,7 +76,7 @@ final class LogMender implements AutoCloseable {
             }
             int proven = history.provenBytes(at, bytes.slice(0, valid), part.sameBelow());
             if (proven == 0) {
-                return;
+                return history.isSameBefore();
             }
             boolean endsFile = isFiller || room - proven < RecordLayout.BLANK_BYTES;
             write(at, bytes.slice(0, proven), endsFile);
@@ -80,6 +84,7 @@ final class LogMender implements AutoCloseable {
             onWritten.accept(new LogSpan(at, boundary));
             at = boundary;
         }
+        return false;
     }
 
     /** Reads on until the first record is whole, but not beyond the end of its file. */

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -40,6 +41,9 @@ public final class LogRepairs implements AutoCloseable {
     private static final Duration DISPATCH_PATIENCE = Duration.ofSeconds(2);
 
     private static final Duration POLL = Duration.ofMillis(10);
+
+    private static final String UNPROVEN =
+            "nothing proves that the records of another member are of this log's history";
 
     private final Repairer repairer;
     private final CommitLog commitLog;
@@ -176,6 +180,25 @@ public final class LogRepairs implements AutoCloseable {
         }
     }
 
+    /**
+     * Waits for the repair of the end of the log. No later record proves the history there, so the repair may stop
+     * although another member has the rest.
+     *
+     * @return in that case the end of the last intact record, from which replication can fetch the rest
+     */
+    public OptionalLong awaitRepairOfEnd() {
+        long end = commitLog.writtenOffset();
+        long intact = records.lastRecord(end).map(RecordMark::endOffset).orElse(end);
+        awaitRepair(intact);
+        awaitRepair(
+                Math.max(intact, end - end % records.fileBytes())); // a filler may lie in between
+        boolean isUnproven =
+                reports.lost().stream().anyMatch(it -> it.to() >= end && it.why().equals(UNPROVEN));
+        return isUnproven
+                ? records.lastRecord(end).stream().mapToLong(RecordMark::endOffset).findAny()
+                : OptionalLong.empty();
+    }
+
     /** Lets readers wait again for what was given up: the members may have been waiting for this broker to serve. */
     public void tryAgain() {
         if (!reports.lost().isEmpty()) {
@@ -258,7 +281,13 @@ public final class LogRepairs implements AutoCloseable {
             return repairAt(attempt, offset, foundNanos);
         } catch (IOException | UncheckedIOException e) {
             var span = new LogSpan(offset, offset + 1);
-            return conclude(span, List.of(span), "this store fails: " + e.getMessage());
+            return conclude(
+                    span,
+                    new Repairer.Outcome(
+                            List.of(),
+                            List.of(span),
+                            "this store fails: " + e.getMessage(),
+                            false));
         }
     }
 
@@ -296,10 +325,12 @@ public final class LogRepairs implements AutoCloseable {
         if (span.to() <= offset) { // only an intact record can lie in between
             reports.isWithinRecord(offset);
         }
-        return conclude(span, outcome.left(), outcome.trouble());
+        return conclude(span, outcome);
     }
 
-    private Tried conclude(LogSpan span, List<LogSpan> left, String why) {
+    private Tried conclude(LogSpan span, Repairer.Outcome outcome) {
+        List<LogSpan> left = outcome.left();
+        String why = outcome.trouble();
         trouble = why.isEmpty() ? trouble : why;
         boolean mayWait =
                 hasNewPatience
@@ -308,7 +339,8 @@ public final class LogRepairs implements AutoCloseable {
         if (isClosed || (!why.isEmpty() && mayWait)) {
             return new Tried(span.to(), false);
         }
-        String reason = why.isEmpty() ? "no other member has it intact" : why;
+        String lack = why.isEmpty() ? "no other member has it intact" : why;
+        String reason = outcome.isUnproven() ? UNPROVEN : lack;
         for (LogSpan lost : left) {
             if (reports.behindLost(lost.from()) == lost.from()) {
                 log.error(

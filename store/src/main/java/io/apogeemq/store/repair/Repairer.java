@@ -46,8 +46,9 @@ public final class Repairer {
      *
      * @param left what is still damaged
      * @param trouble why a later attempt may do more; empty if all copies have answered
+     * @param isUnproven whether a copy has records for what is left, which may be of another history
      */
-    record Outcome(List<LogSpan> mended, List<LogSpan> left, String trouble) {}
+    record Outcome(List<LogSpan> mended, List<LogSpan> left, String trouble, boolean isUnproven) {}
 
     private final StoreFiles files;
     private final StoreLayout layout;
@@ -241,6 +242,7 @@ public final class Repairer {
 
         Outcome mend(Damage damage, RecordScanner scanner, long foundNanos) {
             List<LogSpan> mended = new ArrayList<>();
+            boolean isUnproven = false;
             for (LogCopy copy : List.copyOf(answering)) {
                 List<LogSpan> left = without(damage.span(), mended);
                 if (left.isEmpty()) {
@@ -256,7 +258,7 @@ public final class Repairer {
                                 copy,
                                 span -> join(written, span))) {
                     for (LogSpan span : left) {
-                        mender.mend(span, goesOn);
+                        isUnproven |= mender.mend(span, goesOn);
                     }
                 } catch (IOException e) {
                     answering.remove(copy);
@@ -266,7 +268,7 @@ public final class Repairer {
                 mended.addAll(written);
             }
             List<LogSpan> left = without(damage.span(), mended);
-            return new Outcome(mended, left, left.isEmpty() ? "" : trouble);
+            return new Outcome(mended, left, left.isEmpty() ? "" : trouble, isUnproven);
         }
 
         @Override

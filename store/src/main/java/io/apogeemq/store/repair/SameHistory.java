@@ -64,7 +64,7 @@ final class SameHistory {
         if (witness >= 0 && hasSameHeader(witness)) {
             return records.limit();
         }
-        long confirmed = sameBelow > from && hasSameHeader(damage.recordBefore()) ? sameBelow : 0;
+        long confirmed = sameBelow > from && isSameBefore() ? sameBelow : 0;
         ByteBuffer mine = damage.log().read(from, records.limit()).bytes();
         int proven = 0;
         for (int at = 0, end; at < records.limit(); at = end) {
@@ -74,6 +74,11 @@ final class SameHistory {
             }
         }
         return proven;
+    }
+
+    /** Whether both logs are equal up to the damage. */
+    boolean isSameBefore() throws IOException {
+        return hasSameHeader(damage.recordBefore());
     }
 
     private static boolean isRemnant(ByteBuffer mine, ByteBuffer records, int at, int end) {

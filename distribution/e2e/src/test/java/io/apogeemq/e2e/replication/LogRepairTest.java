@@ -37,6 +37,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members whose disks change bytes of the log, as docs/operating/repair.md describes it. */
 class LogRepairTest {
@@ -78,6 +80,23 @@ class LogRepairTest {
         System.out.println(
                 "the repair took " + group.rows(master).get("apogee.repairMillis") + " ms");
         assertTrue(doctor().contains("has repaired"), this::doctor);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMasterFetchesTheEndThatItHadFlushedAndHasLost(boolean isShortened) throws Exception {
+        group.stop("a");
+        try (var file = new RandomAccessFile(LogDamage.firstFile(store("a")).toFile(), "rw")) {
+            long length = file.length();
+            file.setLength(positionOf("a", 290));
+            file.setLength(isShortened ? file.length() : length);
+        }
+        group.awaitMaster(startMaster(), 1);
+
+        List<String> all = new ArrayList<>(sent);
+        all.addAll(traffic.send(300, 10));
+
+        assertEquals(all, traffic.consume(310));
     }
 
     @Test
