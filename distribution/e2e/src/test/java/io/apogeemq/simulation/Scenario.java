@@ -217,8 +217,7 @@ final class Scenario {
                 promises.names().stream()
                         .filter(name -> !stored.contains(name) && !Producers.isRolledBack(name))
                         .toList();
-        List<String> skipped =
-                queue.stream().filter(name -> !reader.received().contains(name)).toList();
+        List<String> skipped = queue.stream().filter(reader::hasSkipped).toList();
         time.check(
                 queue.stream().noneMatch(Producers::isRolledBack),
                 () -> "a message that was rolled back is delivered");
