@@ -44,7 +44,7 @@ enum Mistake {
     KEEPS_RECORDS_BEHIND_A_HOLE(
             Layout.Kind.SYNC_MASTER,
             "replication/MemberStore",
-            "closed.truncate(closed.wholeBelow());",
+            "closed.truncate(whole);",
             "if (!WRONG) $0"),
     TRUNCATES_BELOW_WHAT_IT_HAS_SHOWN(
             Layout.Kind.ELECTED,
@@ -64,7 +64,7 @@ enum Mistake {
     GIVES_OUT_A_KEY_BEFORE_IT_IS_RECORDED(
             Layout.Kind.ELECTED, "pop/PopProcessor", "|| ask.isByKey()", "$0 && !WRONG"),
     FORGETS_THE_KEYS_OF_RESTORED_LEASES(
-            Layout.Kind.ELECTED, "pop/LookAhead", "queue.setKey(offset,", "$0 WRONG ? offset :"),
+            Layout.Kind.ELECTED, "pop/LookAhead", "hash(keyOf(SourceRecord", "WRONG ? offset : $0"),
     IGNORES_ITS_EXPIRED_LEASE(
             Layout.Kind.ELECTED_UNCLEANLY,
             "failover/RoleKeeper",
