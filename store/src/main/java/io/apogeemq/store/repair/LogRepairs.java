@@ -188,10 +188,11 @@ public final class LogRepairs implements AutoCloseable {
      */
     public OptionalLong awaitRepairOfEnd() {
         long end = commitLog.writtenOffset();
-        long intact = records.lastRecord(end).map(RecordMark::endOffset).orElse(end);
-        awaitRepair(intact);
-        awaitRepair(
-                Math.max(intact, end - end % records.fileBytes())); // a filler may lie in between
+        long from = recordBefore(end);
+        while (reports.lost().stream().noneMatch(it -> it.to() > from)
+                && isRepairing(from, end - 1)) {
+            pause();
+        }
         boolean isUnproven =
                 reports.lost().stream().anyMatch(it -> it.to() >= end && it.why().equals(UNPROVEN));
         return isUnproven
