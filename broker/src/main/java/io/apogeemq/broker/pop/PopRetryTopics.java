@@ -46,9 +46,18 @@ final class PopRetryTopics {
                 && (hasOffset(retryTopic, group) || offsets.groupsOf(retryTopic).isEmpty());
     }
 
-    /** Whether the group has retries there from before another one took the name, or has been given some by a move. */
+    /**
+     * Whether the group has retries there from before another one took the name, or has been given some by a move.
+     * Any queue counts: the offsets of a priority topic's levels can reach the log before that of the first queue.
+     */
     boolean hasOffset(String retryTopic, String group) {
-        return offsets.committed(group, retryTopic, 0) != ConsumerOffsets.NO_OFFSET;
+        int queues = Math.max(1, offsets.queueIdBound(group, retryTopic));
+        for (int queueId = 0; queueId < queues; queueId++) {
+            if (offsets.committed(group, retryTopic, queueId) != ConsumerOffsets.NO_OFFSET) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** A topic of the same name would get the retries of the deleted one. */

@@ -120,6 +120,28 @@ class PriorityTest {
         assertEquals(ResponseCode.INVALID_PARAMETER, broker.send(RETRIES, 3).code());
     }
 
+    /** That is what a crash right after the group's first retry leaves. */
+    @Test
+    void aGroupOwnsItsRetryTopicWithoutAnOffsetInTheFirstQueue() {
+        setLevels(RETRIES, 4);
+        popper.admin(
+                RequestCode.UPDATE_CONSUMER_OFFSET,
+                "consumerGroup",
+                "G",
+                "topic",
+                RETRIES,
+                "queueId",
+                3,
+                "commitOffset",
+                0);
+        send("3");
+
+        popper.fail(popper.pop().get(0));
+
+        assertEquals(List.of("3"), bodies(popper.next()));
+        assertEquals(1, broker.maxOffset(RETRIES, 3));
+    }
+
     @Test
     void retriesCanComeBeforeAllNewMessages() {
         popper.configure("popFromRetryProbabilityForPriority=100");
