@@ -45,6 +45,9 @@ enum Mistake {
             Layout.Kind.SYNC_MASTER,
             "replication/MemberStore",
             "closed.truncate(whole);",
+            "if (!WRONG) $0",
+            "replication/MemberStore", // the wait for a repair of the end would fill most holes
+            "truncateLostEnd();",
             "if (!WRONG) $0"),
     TRUNCATES_BELOW_WHAT_IT_HAS_SHOWN(
             Layout.Kind.ELECTED,
