@@ -48,12 +48,14 @@ class SecondBrokerTest {
                         SendOptions.DEFAULT.withSelector(
                                 (queues, message) -> new MessageQueue("Orders", "b", 0)));
             }
+            // Files expire one by one, and the queue's start must not move between the pops.
+            String newestFile = String.valueOf(2 * BrokerGroup.LOG_FILE_BYTES);
             Deadline.await(
                     () -> {
                         brokers.admin("deleteExpiredCommitLog", "-b", second.address());
-                        return !brokers.rows(second).get("commitLogMinOffset").equals("0");
+                        return brokers.rows(second).get("commitLogMinOffset").equals(newestFile);
                     },
-                    () -> "no log file has expired");
+                    () -> "the two full log files have not expired");
 
             var there = new PoppingGroup(admin, second.address());
             long start = firstOffset(there.pop("P", PopMessageRequestHeader.FROM_LAST));
