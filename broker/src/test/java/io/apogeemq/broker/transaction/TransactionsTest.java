@@ -392,18 +392,21 @@ class TransactionsTest {
                                 "transactionTimeOut=0",
                                 "transactionCheckInterval=100",
                                 "transactionCheckMax=2");
-                TestProducer producer = new TestProducer(broker, "PG")) {
+                TestProducer producer = new TestProducer(broker, "PG");
+                TestProducer other = new TestProducer(broker, "Other").connect()) {
             broker.createTopic("Orders", 1, 6);
             producer.send("Orders", 0, "unknown");
-            await().pollDelay(Duration.ofMillis(500)).until(() -> true);
-            assertEquals(0, broker.maxOffset(TopicName.TRANSACTION_CHECK_EXHAUSTED, 0));
+            // Each round that asks about this transaction has passed the earlier one.
+            other.send("Orders", 0, "later");
+            broker.awaitVisible(TopicName.TRANSACTION_CHECK_EXHAUSTED, 0, 1);
+            assertEquals(1, broker.maxOffset(TopicName.TRANSACTION_CHECK_EXHAUSTED, 0));
 
             producer.connect();
 
-            broker.awaitVisible(TopicName.TRANSACTION_CHECK_EXHAUSTED, 0, 1);
+            broker.awaitVisible(TopicName.TRANSACTION_CHECK_EXHAUSTED, 0, 2);
             assertEquals(2, producer.questionsWaiting());
             MessageExt given =
-                    broker.pull(TopicName.TRANSACTION_CHECK_EXHAUSTED, 0, 0).messages().get(0);
+                    broker.pull(TopicName.TRANSACTION_CHECK_EXHAUSTED, 0, 1).messages().get(0);
             assertEquals("unknown", text(given));
             assertEquals("Orders", given.properties().getOr(PropertyKeys.REAL_TOPIC, ""));
         }

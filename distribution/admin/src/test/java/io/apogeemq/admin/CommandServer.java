@@ -12,7 +12,7 @@ final class CommandServer {
     private CommandServer() {}
 
     /** Named broker-a, on free ports, with everything below {@code home}. */
-    static StandaloneServer start(Path home) {
+    static StandaloneServer start(Path home, String... settings) {
         StandaloneServer server =
                 StandaloneServer.start(
                         home,
@@ -26,6 +26,7 @@ final class CommandServer {
                                                 "listenPort=0",
                                                 "brokerName=broker-a",
                                                 "mappedFileSizeCommitLog=16777216"))
+                                .words(List.of(settings))
                                 .resolve(),
                         Optional.empty());
         // It starts whether it could register or not.

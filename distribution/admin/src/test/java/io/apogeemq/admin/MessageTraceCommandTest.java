@@ -32,7 +32,7 @@ class MessageTraceCommandTest {
 
     @BeforeAll
     static void startServers() {
-        server = CommandServer.start(home);
+        server = CommandServer.start(home, "messageDelayLevel=1s 1s 1s");
     }
 
     @AfterAll

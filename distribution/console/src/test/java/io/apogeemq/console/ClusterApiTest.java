@@ -24,12 +24,15 @@ class ClusterApiTest {
 
     private static ConsoleCluster cluster;
     private static Http api;
+    private static String slave;
 
     @BeforeAll
     static void start(@TempDir Path home) {
         cluster = new ConsoleCluster(home);
         cluster.startBroker("broker-b");
-        cluster.startBroker("slave", "brokerName=broker-a", "brokerId=1", "brokerRole=SLAVE");
+        slave =
+                cluster.startBroker(
+                        "slave", "brokerName=broker-a", "brokerId=1", "brokerRole=SLAVE");
         api = new Http(cluster.console().url() + "/api/v1");
     }
 
@@ -153,6 +156,10 @@ class ClusterApiTest {
                         api.text("/brokers/broker-a").contains("\"inSync\":true")
                                 && api.text("/topics/kept/route").contains("\"1\":"),
                 () -> api.text("/brokers/broker-a"));
+        // Without its master, a broker name has the routes of the slave's topics.
+        Deadline.await(
+                () -> cluster.admin().cluster().contents(slave).topic("kept").isPresent(),
+                () -> "the slave lacks the topic");
 
         cluster.stopBroker("broker-a");
 
@@ -162,6 +169,9 @@ class ClusterApiTest {
                     () -> api.text("/overview"));
             assertFalse(api.text("/brokers/broker-a").contains("\"inSync\":true"));
             assertTrue(cluster.http().text("/brokers/broker-a").contains("No master"));
+            Deadline.await(
+                    () -> api.text("/topics/kept/route").contains("broker-a"),
+                    () -> api.text("/topics/kept/route"));
             assertProblem(503, "no master", api.post("/topics/kept/delete", "confirm=kept"));
         } finally {
             cluster.startBroker("broker-a");

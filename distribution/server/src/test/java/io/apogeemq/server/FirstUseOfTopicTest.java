@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,7 +50,7 @@ class FirstUseOfTopicTest {
             PushConsumer service =
                     parts.add(RequestExample.startPriceService(address, producer, it -> it + "=7"));
             // If its first refresh found the topic on one master, the producer would stay there.
-            await().pollDelay(Duration.ofMillis(1100)).until(() -> true);
+            awaitFirstRefresh(connections);
 
             for (int i = 0; i < 16; i++) {
                 assertEquals(i + "=7", RequestExample.priceOf("" + i, producer));
@@ -62,6 +63,13 @@ class FirstUseOfTopicTest {
                             .map(queue -> queue.brokerName())
                             .collect(Collectors.toSet()));
         }
+    }
+
+    /** The refresh is due after a second, and the client's timer runs its tasks in order. */
+    private static void awaitFirstRefresh(ClientConnections connections) {
+        AtomicBoolean hasRun = new AtomicBoolean();
+        connections.timer().after(Duration.ofSeconds(1), () -> hasRun.set(true));
+        await().untilTrue(hasRun);
     }
 
     private BrokerConfig master(String name, String nameServer) {
