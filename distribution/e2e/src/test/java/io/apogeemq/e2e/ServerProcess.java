@@ -209,7 +209,7 @@ public final class ServerProcess implements AutoCloseable {
                 OsProcess.start(
                         script + "-" + starts,
                         folder,
-                        Map.of("JAVA_OPT_EXT", javaOptions + " -Dapogeemq.logDir=" + folder),
+                        Map.of("JAVA_OPT_EXT", javaOptions + " -Dapogeemq.logDir=."),
                         host.command(
                                 "sh",
                                 install.script(script).toString(),

@@ -113,8 +113,7 @@ class GatewayProcessIT {
                         "APOGEE_CLASS_ARCHIVE",
                         "off",
                         "JAVA_OPT",
-                        "-XX:TieredStopAtLevel=1 -Xlog:class+load:file="
-                                + state.resolve("classes")),
+                        "-XX:TieredStopAtLevel=1 -Xlog:class+load:file=classes"),
                 command);
     }
 }

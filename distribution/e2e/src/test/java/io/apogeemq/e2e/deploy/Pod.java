@@ -47,7 +47,7 @@ final class Pod {
         }
         environment.put("APOGEE_BIND_ADDRESS", ip);
         environment.put("APOGEE_METRICS_PROM_EXPORTER_HOST", ip);
-        environment.put("JAVA_OPT_EXT", "-Djdk.net.hosts.file=" + publishName());
+        environment.put("JAVA_OPT_EXT", "-Djdk.net.hosts.file=" + publishName().getFileName());
         process = stage.start(name, environment, command());
     }
 

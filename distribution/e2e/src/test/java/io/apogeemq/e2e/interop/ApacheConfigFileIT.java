@@ -61,7 +61,7 @@ class ApacheConfigFileIT {
         return OsProcess.start(
                 "mqbroker",
                 FOLDER,
-                Map.of("JAVA_OPT_EXT", "-Dapogeemq.logDir=" + FOLDER),
+                Map.of("JAVA_OPT_EXT", "-Dapogeemq.logDir=."),
                 List.of(
                         "sh",
                         Install.shared().script("mqbroker").toString(),

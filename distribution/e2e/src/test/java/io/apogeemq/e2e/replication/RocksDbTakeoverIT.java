@@ -147,7 +147,10 @@ class RocksDbTakeoverIT {
         set.run(
                 0,
                 "mqadmin",
-                "exportMetadata -b " + member.address() + " --forStore -f " + export(member));
+                "exportMetadata -b "
+                        + member.address()
+                        + " --forStore -f "
+                        + set.word(export(member)));
         member.stop();
     }
 
@@ -156,8 +159,13 @@ class RocksDbTakeoverIT {
         set.run(
                 0,
                 "mqstore",
-                "adopt " + Takeover.store(member) + " -c " + file + " --tables " + export(member));
-        String verdict = set.run(0, "mqstore", "verify " + Takeover.store(member));
+                "adopt "
+                        + set.word(Takeover.store(member))
+                        + " -c "
+                        + set.word(file)
+                        + " --tables "
+                        + set.word(export(member)));
+        String verdict = set.run(0, "mqstore", "verify " + set.word(Takeover.store(member)));
         assertTrue(verdict.contains("the store is sound"), verdict);
         return file;
     }

@@ -91,10 +91,15 @@ final class Takeover implements AutoCloseable {
     }
 
     OsProcess startOurs(Path file) {
-        OsProcess broker = script(file.getParent(), "mqbroker", "-c " + file);
+        OsProcess broker = script(file.getParent(), "mqbroker", "-c " + file.getFileName());
         ours.add(broker);
         broker.awaitLine(line -> line.contains(" boot success. "), "that it has started");
         return broker;
+    }
+
+    /** A path as one word for {@link #run}: the folder of the checkout may have a space in its name. */
+    String word(Path path) {
+        return folder.relativize(path).toString();
     }
 
     /** Runs a script that must end with this code, and returns what it has printed. */
@@ -124,7 +129,7 @@ final class Takeover implements AutoCloseable {
                         "NAMESRV_ADDR",
                         nameServers(),
                         "JAVA_OPT_EXT",
-                        "-XX:TieredStopAtLevel=1 -Dapogeemq.logDir=" + in),
+                        "-XX:TieredStopAtLevel=1 -Dapogeemq.logDir=."),
                 command);
     }
 

@@ -47,7 +47,7 @@ class ScriptEnvironmentIT {
         "JAVA_OPT, '', -XX:+UseG1GC, 128, G1",
         "JAVA_OPT, -Xmx1g -XX:+UseParallelGC, -Xmx512m -XX:+UseG1GC, 512, G1",
         "JAVA_OPT, -XX:MaxRAM=1g -XX:MaxRAMPercentage=50, '', 512, Serial",
-        "JAVA_OPT, @FOLDER/options, '', 128, G1",
+        "JAVA_OPT, @options, '', 128, G1",
         "JAVA_TOOL_OPTIONS, -XX:+UseG1GC -Xms512m, '', 512, G1",
         "JDK_JAVA_OPTIONS, -XX:+UseParallelGC, '', 128, Parallel"
     })
@@ -56,7 +56,7 @@ class ScriptEnvironmentIT {
         Map<String, String> environment =
                 Map.of(
                         variable,
-                        options.replace("FOLDER", FOLDER.toString()),
+                        options,
                         "JAVA_OPT_EXT",
                         last + " -XX:+PrintCommandLineFlags --dry-run");
 

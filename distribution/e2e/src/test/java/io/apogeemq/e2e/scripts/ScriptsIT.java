@@ -345,14 +345,14 @@ class ScriptsIT {
 
     @Test
     void givesOptionsOfTheEnvironmentToJavaLast() throws IOException {
-        Path logs = FOLDER.resolve("logs elsewhere");
+        Path logs = FOLDER.resolve("logs-elsewhere");
         OsProcess namesrv =
                 startWithWords(
                         Map.of(
                                 "JAVA_OPT",
                                 "-Dfirst=1",
                                 "JAVA_OPT_EXT",
-                                "-Xmx77m -Dapogeemq.logDir=" + logs.toString().replace(' ', '-')),
+                                "-Xmx77m -Dapogeemq.logDir=" + logs.getFileName()),
                         "mqnamesrv",
                         List.of("listenPort=" + port));
 
@@ -363,9 +363,7 @@ class ScriptsIT {
         List<String> heaps = arguments.stream().filter(word -> word.startsWith("-Xmx")).toList();
         assertEquals("-Xmx77m", heaps.get(heaps.size() - 1));
         assertTrue(arguments.indexOf("-Dfirst=1") < arguments.indexOf(heaps.get(0)));
-        assertTrue(
-                Files.exists(Path.of(logs.toString().replace(' ', '-'), "namesrv.log")),
-                "no log in the other folder");
+        assertTrue(Files.exists(logs.resolve("namesrv.log")), "no log in the other folder");
     }
 
     @Test
@@ -406,7 +404,7 @@ class ScriptsIT {
     void aNameServerWithoutControllerLoadsNothingOfRaft() throws IOException {
         Path classes = FOLDER.resolve("loaded-classes");
         startWithWords(
-                Map.of("JAVA_OPT_EXT", "-Xlog:class+load=info:file=" + classes),
+                Map.of("JAVA_OPT_EXT", "-Xlog:class+load=info:file=" + classes.getFileName()),
                 "mqnamesrv",
                 List.of("listenPort=" + port));
 
