@@ -17,6 +17,7 @@
     <properties>
         <test.jar.skip>false</test.jar.skip>
         <test.forks>2</test.forks>
+        <assembled>programs</assembled>
     </properties>
 
     <dependencies>
@@ -66,33 +67,6 @@
             <type>test-jar</type>
             <scope>test</scope>
         </dependency>
-        <!-- The archive has their jars in its Maven repository; these only have Maven build them first. -->
-        <dependency>
-            <groupId>io.apogeemq</groupId>
-            <artifactId>apogeemq-client-shaded</artifactId>
-            <version>${project.version}</version>
-            <type>pom</type>
-            <scope>test</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
-        <dependency>
-            <groupId>io.apogeemq</groupId>
-            <artifactId>apogeemq-testkit</artifactId>
-            <version>${project.version}</version>
-            <type>pom</type>
-            <scope>test</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
         <dependency>
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter</artifactId>
@@ -112,51 +86,6 @@
 
     <build>
         <plugins>
-            <plugin>
-                <!-- The archive's notices and SBOM. A library with a licence that is not listed fails the build. -->
-                <groupId>org.codehaus.mojo</groupId>
-                <artifactId>license-maven-plugin</artifactId>
-                <version>2.7.0</version>
-                <configuration>
-                    <force>true</force>
-                    <outputDirectory>${project.build.directory}/notices</outputDirectory>
-                    <includedScopes>compile,runtime</includedScopes>
-                    <excludedGroups>io\.apogeemq</excludedGroups>
-                    <failOnMissing>true</failOnMissing>
-                    <failOnBlacklist>true</failOnBlacklist>
-                    <includedLicenses>Apache-2.0|MIT|MIT-0|0BSD|BSD-2-Clause|BSD-3-Clause|CC0-1.0|EPL-2.0|LGPL-2.1-only</includedLicenses>
-                    <!-- An SPDX id, then the names that poms have for it. -->
-                    <licenseMerges>
-                        <licenseMerge>Apache-2.0|Apache License, Version 2.0|The Apache Software License, Version 2.0|Apache 2|Apache 2.0|The Apache License, Version 2.0</licenseMerge>
-                        <licenseMerge>MIT|MIT License|MIT license|The MIT License</licenseMerge>
-                        <licenseMerge>BSD-2-Clause|BSD 2-Clause License</licenseMerge>
-                        <licenseMerge>CC0-1.0|Public Domain, per Creative Commons CC0</licenseMerge>
-                    </licenseMerges>
-                </configuration>
-                <executions>
-                    <execution>
-                        <id>notices</id>
-                        <phase>prepare-package</phase>
-                        <goals>
-                            <goal>add-third-party</goal>
-                        </goals>
-                        <configuration>
-                            <fileTemplate>${project.basedir}/src/main/notices/THIRD-PARTY.ftl</fileTemplate>
-                        </configuration>
-                    </execution>
-                    <execution>
-                        <id>sbom</id>
-                        <phase>prepare-package</phase>
-                        <goals>
-                            <goal>add-third-party</goal>
-                        </goals>
-                        <configuration>
-                            <fileTemplate>${project.basedir}/src/main/notices/sbom.ftl</fileTemplate>
-                            <thirdPartyFilename>sbom.cdx.json</thirdPartyFilename>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
             <plugin>
                 <!-- The commit that the programs print with their version. The file stays empty without Git's data. -->
                 <groupId>org.codehaus.mojo</groupId>
@@ -209,7 +138,7 @@
                             <attach>false</attach>
                             <tarLongFileMode>posix</tarLongFileMode>
                             <descriptors>
-                                <descriptor>src/main/assembly/archive.xml</descriptor>
+                                <descriptor>src/main/assembly/${assembled}.xml</descriptor>
                             </descriptors>
                         </configuration>
                     </execution>
@@ -217,4 +146,97 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <!-- What the archive has beside the programs. bin/quickstart builds without it. -->
+            <id>archive</id>
+            <activation>
+                <property>
+                    <name>!programsOnly</name>
+                </property>
+            </activation>
+            <properties>
+                <assembled>archive</assembled>
+            </properties>
+            <dependencies>
+                <!-- The archive has their jars in its Maven repository; these only have Maven build them first. -->
+                <dependency>
+                    <groupId>io.apogeemq</groupId>
+                    <artifactId>apogeemq-client-shaded</artifactId>
+                    <version>${project.version}</version>
+                    <type>pom</type>
+                    <scope>test</scope>
+                    <exclusions>
+                        <exclusion>
+                            <groupId>*</groupId>
+                            <artifactId>*</artifactId>
+                        </exclusion>
+                    </exclusions>
+                </dependency>
+                <dependency>
+                    <groupId>io.apogeemq</groupId>
+                    <artifactId>apogeemq-testkit</artifactId>
+                    <version>${project.version}</version>
+                    <type>pom</type>
+                    <scope>test</scope>
+                    <exclusions>
+                        <exclusion>
+                            <groupId>*</groupId>
+                            <artifactId>*</artifactId>
+                        </exclusion>
+                    </exclusions>
+                </dependency>
+            </dependencies>
+            <build>
+                <plugins>
+                    <plugin>
+                        <!-- The archive's notices and SBOM. A library with a licence that is not listed fails the build. -->
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>license-maven-plugin</artifactId>
+                        <version>2.7.0</version>
+                        <configuration>
+                            <force>true</force>
+                            <outputDirectory>${project.build.directory}/notices</outputDirectory>
+                            <includedScopes>compile,runtime</includedScopes>
+                            <excludedGroups>io\.apogeemq</excludedGroups>
+                            <failOnMissing>true</failOnMissing>
+                            <failOnBlacklist>true</failOnBlacklist>
+                            <includedLicenses>Apache-2.0|MIT|MIT-0|0BSD|BSD-2-Clause|BSD-3-Clause|CC0-1.0|EPL-2.0|LGPL-2.1-only</includedLicenses>
+                            <!-- An SPDX id, then the names that poms have for it. -->
+                            <licenseMerges>
+                                <licenseMerge>Apache-2.0|Apache License, Version 2.0|The Apache Software License, Version 2.0|Apache 2|Apache 2.0|The Apache License, Version 2.0</licenseMerge>
+                                <licenseMerge>MIT|MIT License|MIT license|The MIT License</licenseMerge>
+                                <licenseMerge>BSD-2-Clause|BSD 2-Clause License</licenseMerge>
+                                <licenseMerge>CC0-1.0|Public Domain, per Creative Commons CC0</licenseMerge>
+                            </licenseMerges>
+                        </configuration>
+                        <executions>
+                            <execution>
+                                <id>notices</id>
+                                <phase>prepare-package</phase>
+                                <goals>
+                                    <goal>add-third-party</goal>
+                                </goals>
+                                <configuration>
+                                    <fileTemplate>${project.basedir}/src/main/notices/THIRD-PARTY.ftl</fileTemplate>
+                                </configuration>
+                            </execution>
+                            <execution>
+                                <id>sbom</id>
+                                <phase>prepare-package</phase>
+                                <goals>
+                                    <goal>add-third-party</goal>
+                                </goals>
+                                <configuration>
+                                    <fileTemplate>${project.basedir}/src/main/notices/sbom.ftl</fileTemplate>
+                                    <thirdPartyFilename>sbom.cdx.json</thirdPartyFilename>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
 </project>

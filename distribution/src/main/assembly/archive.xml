@@ -8,20 +8,10 @@
         <format>tar.gz</format>
     </formats>
     <baseDirectory>apogeemq-${project.version}</baseDirectory>
+    <componentDescriptors>
+        <componentDescriptor>runtime.xml</componentDescriptor>
+    </componentDescriptors>
     <fileSets>
-        <fileSet>
-            <directory>bin</directory>
-            <outputDirectory>bin</outputDirectory>
-            <fileMode>0755</fileMode>
-            <excludes>
-                <exclude>run-tests</exclude>
-            </excludes>
-        </fileSet>
-        <fileSet>
-            <directory>conf</directory>
-            <outputDirectory>conf</outputDirectory>
-            <fileMode>0644</fileMode>
-        </fileSet>
         <fileSet>
             <directory>../docs</directory>
             <outputDirectory>docs</outputDirectory>
@@ -62,16 +52,6 @@
             <filtered>true</filtered>
             <fileMode>0644</fileMode>
         </file>
-        <file>
-            <source>${project.build.directory}/commit.txt</source>
-            <outputDirectory>lib</outputDirectory>
-            <fileMode>0644</fileMode>
-        </file>
-        <file>
-            <source>${project.build.directory}/ratis-thirdparty-misc-trimmed.jar</source>
-            <outputDirectory>lib/controller</outputDirectory>
-            <fileMode>0644</fileMode>
-        </file>
         <!-- A Maven repository with what applications depend on. Both jars include our other modules. -->
         <file>
             <source>../pom.xml</source>
@@ -102,24 +82,4 @@
             <fileMode>0644</fileMode>
         </file>
     </files>
-    <dependencySets>
-        <dependencySet>
-            <outputDirectory>lib</outputDirectory>
-            <scope>runtime</scope>
-            <excludes>
-                <exclude>org.apache.ratis:*</exclude>
-            </excludes>
-        </dependencySet>
-        <!-- Raft, which only servers with a controller have on their class path. -->
-        <dependencySet>
-            <outputDirectory>lib/controller</outputDirectory>
-            <scope>runtime</scope>
-            <includes>
-                <include>org.apache.ratis:*</include>
-            </includes>
-            <excludes>
-                <exclude>org.apache.ratis:ratis-thirdparty-misc</exclude>
-            </excludes>
-        </dependencySet>
-    </dependencySets>
 </assembly>

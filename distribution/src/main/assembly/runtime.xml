@@ -1,0 +1,52 @@
+<!-- What the programs need to run. -->
+<component xmlns="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0"
+           xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+           xsi:schemaLocation="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0 http://maven.apache.org/xsd/assembly-component-2.2.0.xsd">
+    <fileSets>
+        <fileSet>
+            <directory>bin</directory>
+            <outputDirectory>bin</outputDirectory>
+            <fileMode>0755</fileMode>
+            <excludes>
+                <exclude>run-tests</exclude>
+            </excludes>
+        </fileSet>
+        <fileSet>
+            <directory>conf</directory>
+            <outputDirectory>conf</outputDirectory>
+            <fileMode>0644</fileMode>
+        </fileSet>
+    </fileSets>
+    <files>
+        <file>
+            <source>${project.build.directory}/commit.txt</source>
+            <outputDirectory>lib</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
+            <source>${project.build.directory}/ratis-thirdparty-misc-trimmed.jar</source>
+            <outputDirectory>lib/controller</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+    </files>
+    <dependencySets>
+        <dependencySet>
+            <outputDirectory>lib</outputDirectory>
+            <scope>runtime</scope>
+            <excludes>
+                <exclude>org.apache.ratis:*</exclude>
+            </excludes>
+        </dependencySet>
+        <!-- Raft, which only servers with a controller have on their class path. -->
+        <dependencySet>
+            <outputDirectory>lib/controller</outputDirectory>
+            <scope>runtime</scope>
+            <includes>
+                <include>org.apache.ratis:*</include>
+            </includes>
+            <excludes>
+                <exclude>org.apache.ratis:ratis-thirdparty-misc</exclude>
+            </excludes>
+        </dependencySet>
+    </dependencySets>
+</component>
