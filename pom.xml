@@ -98,6 +98,9 @@
         <!-- A module whose fixtures the tests of other modules use sets this to false. -->
         <test.jar.skip>true</test.jar.skip>
 
+        <!-- The tags of the tests that the profile quick runs. The profile rest runs all others. -->
+        <test.quick>!slow</test.quick>
+
         <!-- Whether the tests marked @Nightly run. -->
         <nightly>false</nightly>
 
@@ -514,15 +517,6 @@
                         <enabled>true</enabled>
                     </upToDateChecking>
                 </configuration>
-                <executions>
-                    <execution>
-                        <id>format-check</id>
-                        <phase>verify</phase>
-                        <goals>
-                            <goal>check</goal>
-                        </goals>
-                    </execution>
-                </executions>
             </plugin>
 
             <plugin>
@@ -531,22 +525,11 @@
                 <version>3.14.1</version>
                 <configuration>
                     <parameters>true</parameters>
-                    <showWarnings>true</showWarnings>
                     <compilerArgs>
-                        <arg>-Xlint:all,-processing,-classfile${lint.extra}</arg>
-                        <arg>-Werror</arg>
                         <!-- Linking string concatenations at run time costs every start 0.1 CPU s. -->
                         <arg>-XDstringConcat=inline</arg>
-                        <arg>-XDcompilePolicy=simple</arg>
-                        <arg>--should-stop=ifError=FLOW</arg>
-                        <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-.* -Xep:MissingOverride:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:FutureReturnValueIgnored:OFF -Xep:DefaultCharset:ERROR -Xep:EmptyCatch:OFF -Xep:ReferenceEquality:ERROR -Xep:NarrowCalculation:ERROR -Xep:IntLongMath:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:StaticAssignmentInConstructor:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:WaitNotInLoop:ERROR -Xep:JdkObsolete:OFF</arg>
                     </compilerArgs>
                     <annotationProcessorPaths>
-                        <path>
-                            <groupId>com.google.errorprone</groupId>
-                            <artifactId>error_prone_core</artifactId>
-                            <version>${errorprone.version}</version>
-                        </path>
                         <path>
                             <groupId>org.openjdk.jmh</groupId>
                             <artifactId>jmh-generator-annprocess</artifactId>
@@ -564,7 +547,6 @@
                     <argLine>${test.jvm.args}</argLine>
                     <forkCount>${test.forks}</forkCount>
                     <runOrder>${test.order}</runOrder>
-                    <excludedGroups>slow</excludedGroups>
                     <trimStackTrace>false</trimStackTrace>
                     <redirectTestOutputToFile>true</redirectTestOutputToFile>
                 </configuration>
@@ -573,6 +555,49 @@
     </build>
 
     <profiles>
+        <profile>
+            <id>quick</id>
+            <properties>
+                <groups>${test.quick}</groups>
+            </properties>
+        </profile>
+        <profile>
+            <id>rest</id>
+            <properties>
+                <excludedGroups>${test.quick}</excludedGroups>
+            </properties>
+        </profile>
+        <profile>
+            <!-- For distribution/checks/lint. With a folder of its own it can run beside tests, and
+                 never takes a class for checked that another build has compiled. -->
+            <id>lint</id>
+            <build>
+                <directory>${project.basedir}/target/lint</directory>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-compiler-plugin</artifactId>
+                        <configuration>
+                            <showWarnings>true</showWarnings>
+                            <compilerArgs combine.children="append">
+                                <arg>-Xlint:all,-processing,-classfile${lint.extra}</arg>
+                                <arg>-Werror</arg>
+                                <arg>-XDcompilePolicy=simple</arg>
+                                <arg>--should-stop=ifError=FLOW</arg>
+                                <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-.* -Xep:MissingOverride:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:FutureReturnValueIgnored:OFF -Xep:DefaultCharset:ERROR -Xep:EmptyCatch:OFF -Xep:ReferenceEquality:ERROR -Xep:NarrowCalculation:ERROR -Xep:IntLongMath:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:StaticAssignmentInConstructor:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:WaitNotInLoop:ERROR -Xep:JdkObsolete:OFF</arg>
+                            </compilerArgs>
+                            <annotationProcessorPaths>
+                                <path>
+                                    <groupId>com.google.errorprone</groupId>
+                                    <artifactId>error_prone_core</artifactId>
+                                    <version>${errorprone.version}</version>
+                                </path>
+                            </annotationProcessorPaths>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
         <profile>
             <!-- Adds jars of sources and Javadoc. -->
             <id>release</id>

@@ -16,6 +16,7 @@
     <description>Tests with real processes and Apache's jars, and the simulation of clusters</description>
 
     <properties>
+        <test.quick>quick</test.quick>
         <!-- This module is built alone, and most of its tests wait. -->
         <test.forks>7</test.forks>
         <!-- Each end-to-end test starts further processes. -->

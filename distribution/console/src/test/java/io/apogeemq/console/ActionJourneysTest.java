@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Slow;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
@@ -31,6 +32,7 @@ import org.openqa.selenium.Keys;
 
 /** Each action on topics, groups and users in a real browser. {@code -Dforms=FOLDER} keeps a picture of each form. */
 @EnabledIfSystemProperty(named = "nightly", matches = "true")
+@Slow
 class ActionJourneysTest {
     private static Browser browser;
     private static ConsoleCluster cluster;

@@ -2,6 +2,7 @@ package io.apogeemq.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.Slow;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
@@ -29,6 +30,7 @@ import org.openqa.selenium.Keys;
  * -Dconsole.pages=REGEX} chooses pictures by name.
  */
 @EnabledIfSystemProperty(named = "console.screenshots", matches = "\\d+")
+@Slow
 class ConsoleScreenshotsTest {
     private static final Path FOLDER = Path.of("target", "screenshots");
 

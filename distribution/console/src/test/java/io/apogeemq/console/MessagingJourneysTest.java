@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.MessageListener;
 import io.apogeemq.client.consumer.PushConsumer;
+import io.apogeemq.common.Slow;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** What operators do with messages and groups, in a real browser. */
+@Slow
 class MessagingJourneysTest {
     private static Browser browser;
     private static ConsoleCluster cluster;

@@ -47,6 +47,7 @@ import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.Quick;
 import io.apogeemq.grpc.Gateway;
 import io.apogeemq.grpc.message.Times;
 import io.apogeemq.grpc.status.Statuses;
@@ -74,6 +75,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Two masters, each with a gateway. Most calls go to the gateway of the one that has no part in them. */
+@Quick
 class GatewayTest {
     @TempDir static Path directory;
     private static GatewayCluster cluster;

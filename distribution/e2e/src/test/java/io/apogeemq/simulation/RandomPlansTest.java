@@ -3,7 +3,9 @@ package io.apogeemq.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.e2e.Nightly;
+import io.apogeemq.e2e.Quick;
 import io.apogeemq.store.crash.SeedRuns;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -12,6 +14,13 @@ import org.junit.jupiter.api.Test;
  */
 class RandomPlansTest {
     private static final int SEEDS = 6;
+    private static final int FIRST_SEEDS = 1;
+
+    @Quick
+    @Test
+    void theFirstSeedsBreakNoPromise() {
+        LongStream.rangeClosed(1, FIRST_SEEDS).forEach(seed -> GrowthScenario.play(seed, false));
+    }
 
     @Test
     void plansLoseNoMessageAndNoSetting() {
@@ -20,7 +29,8 @@ class RandomPlansTest {
             GrowthScenario.play(replayed, true);
             return;
         }
-        SeedRuns.playFixed(
+        SeedRuns.playAfter(
+                FIRST_SEEDS,
                 "plans",
                 SEEDS,
                 seed -> {

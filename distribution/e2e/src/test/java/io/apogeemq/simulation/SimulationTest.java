@@ -3,7 +3,9 @@ package io.apogeemq.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.e2e.Nightly;
+import io.apogeemq.e2e.Quick;
 import io.apogeemq.store.crash.SeedRuns;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,6 +16,13 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class SimulationTest {
     private static final int SEEDS = 20;
+    private static final int FIRST_SEEDS = 3;
+
+    @Quick
+    @Test
+    void theFirstSeedsBreakNoPromise() {
+        LongStream.rangeClosed(1, FIRST_SEEDS).forEach(seed -> Scenario.play(seed, false));
+    }
 
     @Test
     void aClusterKeepsItsPromisesAndRecovers() {
@@ -22,7 +31,8 @@ class SimulationTest {
             Scenario.play(replayed, true);
             return;
         }
-        SeedRuns.playFixed(
+        SeedRuns.playAfter(
+                FIRST_SEEDS,
                 "clusters",
                 SEEDS,
                 seed -> {

@@ -1,6 +1,8 @@
 package io.apogeemq.store.crash;
 
+import io.apogeemq.common.Slow;
 import io.apogeemq.store.crash.CrashScenario.Trace;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -12,6 +14,7 @@ import org.junit.jupiter.api.Test;
 class CrashSimulatorTest {
 
     private static final int SEEDS = 40;
+    private static final int FIRST_SEEDS = 6;
     private static final QuietLog QUIET = new QuietLog();
 
     @BeforeAll
@@ -27,6 +30,12 @@ class CrashSimulatorTest {
     }
 
     @Test
+    void theFirstSeedsBreakNoPromise() {
+        LongStream.rangeClosed(1, FIRST_SEEDS).forEach(CrashSimulatorTest::play);
+    }
+
+    @Slow
+    @Test
     void keepsEveryPromiseWhereverThePowerIsCut() {
         Long replayed = Long.getLong("crash.seed");
         if (replayed != null) {
@@ -35,13 +44,12 @@ class CrashSimulatorTest {
                     .run();
             return;
         }
-        SeedRuns.playFixed(
-                "points",
-                SEEDS,
-                seed -> {
-                    CrashScenario scenario = new CrashScenario(seed, disk -> {}, Trace.NONE);
-                    scenario.withLightQueuesIfTheSeedIsOdd().run();
-                    return scenario.points();
-                });
+        SeedRuns.playAfter(FIRST_SEEDS, "points", SEEDS, CrashSimulatorTest::play);
+    }
+
+    private static long play(long seed) {
+        CrashScenario scenario = new CrashScenario(seed, disk -> {}, Trace.NONE);
+        scenario.withLightQueuesIfTheSeedIsOdd().run();
+        return scenario.points();
     }
 }

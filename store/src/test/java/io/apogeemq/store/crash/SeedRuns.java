@@ -21,17 +21,24 @@ public final class SeedRuns {
      */
     static void play(String counted, long seconds, LongUnaryOperator play) {
         long start = System.nanoTime();
-        play(counted, seeds -> System.nanoTime() - start < seconds * 1_000_000_000, play);
+        play(counted, 1, seeds -> System.nanoTime() - start < seconds * 1_000_000_000, play);
     }
 
     /** The same; a build plays a fixed number of seeds. */
     public static void playFixed(String counted, long seeds, LongUnaryOperator play) {
-        play(counted, played -> played < seeds, play);
+        playAfter(0, counted, seeds, play);
     }
 
-    private static void play(String counted, LongPredicate goesOn, LongUnaryOperator play) {
+    /** The same without the first seeds, which a quicker test plays. */
+    public static void playAfter(long first, String counted, long seeds, LongUnaryOperator play) {
+        play(counted, first + 1, played -> first + played < seeds, play);
+    }
+
+    private static void play(
+            String counted, long fixedSeed, LongPredicate goesOn, LongUnaryOperator play) {
         long wanted = Long.getLong("crash." + counted, 0);
-        long firstSeed = Long.getLong("crash.firstSeed", wanted > 0 ? System.nanoTime() : 1);
+        long firstSeed =
+                Long.getLong("crash.firstSeed", wanted > 0 ? System.nanoTime() : fixedSeed);
         long start = System.nanoTime();
         long done = 0;
         long seed = firstSeed;

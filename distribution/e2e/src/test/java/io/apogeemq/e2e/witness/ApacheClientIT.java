@@ -20,6 +20,7 @@ import io.apogeemq.e2e.OurClients;
 import io.apogeemq.e2e.OurServers;
 import io.apogeemq.e2e.Peer;
 import io.apogeemq.e2e.PeerProcess;
+import io.apogeemq.e2e.Quick;
 import io.apogeemq.e2e.Received;
 import io.apogeemq.e2e.Servers;
 import java.nio.file.Path;
@@ -102,6 +103,7 @@ class ApacheClientIT {
         witness.close();
     }
 
+    @Quick
     @Order(1)
     @ParameterizedTest
     @ValueSource(
@@ -125,6 +127,7 @@ class ApacheClientIT {
         witness.play(scenario);
     }
 
+    @Quick
     @Order(2)
     @Test
     void theClientHasNothingToComplainAbout() {
