@@ -127,8 +127,11 @@ final class CursorTable implements StateTable {
         return false;
     }
 
-    /** Takes the last changes of a term, for the file only, like the last commits. */
+    /** Takes the last changes of a term, like the last commits: for the file only, unless another site takes over. */
     void keep() {
+        if (journal.isHandingOver()) {
+            record();
+        }
         if (!changes.isEmpty()) {
             journal.changeLocally(this, changes::clear);
         }
