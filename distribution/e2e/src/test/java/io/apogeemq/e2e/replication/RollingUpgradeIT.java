@@ -11,7 +11,10 @@ import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.LogDamage;
 import io.apogeemq.e2e.ServerProcess;
+import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
+import io.apogeemq.remoting.protocol.replica.SiteStatus;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,8 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** A cluster of an earlier release is upgraded one server at a time, under load. */
@@ -33,16 +38,24 @@ class RollingUpgradeIT {
     static final String OLD_ARCHIVE = "upgrade.from";
     private static final String JAVA_OPTIONS = "-XX:TieredStopAtLevel=1";
 
-    private final Path folder = Install.folderFor(RollingUpgradeIT.class);
-    private final Install old =
-            Install.in(folder.resolve("old"), Path.of(System.getProperty(OLD_ARCHIVE)));
+    private static Path root;
+    private static Install old;
+
     private final List<ServerProcess> servers = new ArrayList<>(); // in the order of their upgrade
     private final List<ServerProcess> brokers = new ArrayList<>();
     private final StateCalls calls = new StateCalls();
     private String nameServers;
+    private Path folder;
+
+    @BeforeAll
+    static void unpack() {
+        root = Install.folderFor(RollingUpgradeIT.class);
+        old = Install.in(root.resolve("old"), Path.of(System.getProperty(OLD_ARCHIVE)));
+    }
 
     @BeforeEach
-    void start() {
+    void start(TestInfo test) {
+        folder = root.resolve(test.getTestMethod().orElseThrow().getName());
         servers.add(ServerProcess.namesrv(old, folder.resolve("namesrv"), JAVA_OPTIONS));
         nameServers = servers.get(0).address();
     }
@@ -95,6 +108,85 @@ class RollingUpgradeIT {
 
         assertEquals(sent, traffic.consume(300));
         assertTrue(damage.isRepaired());
+    }
+
+    /** Each release follows the other, hands over to it, and continues its archive. */
+    @Test
+    void upgradesTwoSitesThatShareAnArchive() throws Exception {
+        Map<String, String> settings = new HashMap<>();
+        settings.put(
+                "archiveLocation", Files.createDirectory(folder.resolve("archive")).toString());
+        settings.put("archiveMaxDelay", "0");
+        settings.put("brokerIP2", "127.0.0.1");
+        addBroker(settings);
+        ServerProcess primary = brokers.get(0);
+        ServerProcess far = ServerProcess.namesrv(old, folder.resolve("far"), JAVA_OPTIONS);
+        servers.add(far);
+        settings.put("standbyOf", nameServers);
+        ServerProcess standby =
+                ServerProcess.broker(
+                        old,
+                        folder.resolve("standby/group"),
+                        far.address(),
+                        settings,
+                        JAVA_OPTIONS);
+        servers.add(standby);
+        Traffic atPrimary = new Traffic(nameServers);
+        Traffic atStandby = new Traffic(far.address());
+
+        try (AdminClient admin =
+                AdminClient.connect(nameServers, it -> it.requestTimeout(Deadline.LONG))) {
+            admin.topics()
+                    .update(
+                            primary.address(),
+                            TopicConfig.of("Orders", 3, 3, 6),
+                            "+retention=400d");
+            List<String> sent = new ArrayList<>(atPrimary.send(0, 20));
+            awaitCopiedAndArchived(admin, primary, standby);
+
+            far.upgradeTo(Install.shared());
+            standby.upgradeTo(Install.shared());
+            sent.addAll(atPrimary.send(sent.size(), 20));
+            awaitCopiedAndArchived(admin, primary, standby);
+
+            TwoSites.until(() -> !admin.sites().promote(standby.address(), false).isStandby());
+            awaitCopiedAndArchived(admin, standby, primary);
+            sent.addAll(atStandby.send(sent.size(), 20));
+            awaitCopiedAndArchived(admin, standby, primary);
+
+            TwoSites.until(() -> !admin.sites().promote(primary.address(), false).isStandby());
+            awaitCopiedAndArchived(admin, primary, standby);
+            sent.addAll(atPrimary.send(sent.size(), 20));
+            awaitCopiedAndArchived(admin, primary, standby);
+
+            servers.get(0).upgradeTo(Install.shared());
+            primary.upgradeTo(Install.shared());
+            awaitCopiedAndArchived(admin, primary, standby);
+            sent.addAll(atPrimary.send(sent.size(), 20));
+            awaitCopiedAndArchived(admin, primary, standby);
+
+            assertEquals(sent, atStandby.consume(sent.size()));
+            assertEquals(sent, atPrimary.consume(sent.size()));
+        }
+    }
+
+    private static void awaitCopiedAndArchived(
+            AdminClient admin, ServerProcess active, ServerProcess standby) {
+        await().atMost(Deadline.LONG)
+                .ignoreExceptions()
+                .untilAsserted(
+                        () -> {
+                            ArchiveStatus archive = admin.cluster().archiveStatus(active.address());
+                            assertEquals(List.of(), archive.problems());
+                            assertEquals(0, archive.topics().get(0).waitingMessages());
+                            SiteStatus copy = admin.sites().status(standby.address());
+                            SiteStatus.Following link = copy.following().orElseThrow();
+                            assertTrue(
+                                    link.isConnected() && link.problems().isEmpty(),
+                                    link::toString);
+                            assertEquals(
+                                    admin.sites().status(active.address()).logEnd(), copy.logEnd());
+                        });
     }
 
     /** The first one is the master, and is upgraded last. */
