@@ -6,11 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.KeySearch;
+import io.apogeemq.client.consumer.LeasedMessage;
 import io.apogeemq.client.consumer.PullConsumer;
+import io.apogeemq.client.consumer.SimpleConsumer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
+import io.apogeemq.remoting.protocol.replica.SiteSwitch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -25,16 +33,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Stores that earlier releases wrote open with everything in them; see {@code src/test/stores}. */
 class ReleasedStoresTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final String[] ELECTED =
-            Patience.with(
-                    "mappedFileSizeTimerLog=4096",
-                    "transactionCheckInterval=200",
-                    "transactionCheckMax=1000");
 
     @TempDir Path directory;
     private BrokerGroup group;
@@ -61,8 +64,9 @@ class ReleasedStoresTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4a1c2a15", "eddd2939"})
-    void opensAnElectedGroupWithWaitingMessages(String release) throws IOException {
+    @CsvSource({"4a1c2a15, :30911, :30921", "eddd2939, :30911, :30921", "2b085aa1, :10711, :10721"})
+    void opensAnElectedGroupWithWaitingMessages(String release, String portOfA, String portOfB)
+            throws IOException {
         unpack(release);
         List<String> epochs = epochs("a");
         String members =
@@ -79,10 +83,10 @@ class ReleasedStoresTest {
                                 it -> !it.isEmpty());
         assertTrue(
                 members.contains("#MasterEpoch\t2")
-                        && members.contains(":30911")
-                        && members.contains(":30921"),
+                        && members.contains(portOfA)
+                        && members.contains(portOfB),
                 members);
-        BrokerServer master = group.startElected("a", ELECTED);
+        BrokerServer master = group.startElected("a", settings());
         group.awaitMaster(master, 0);
 
         assertHasMessagesAndTables(master);
@@ -97,10 +101,10 @@ class ReleasedStoresTest {
         }
         group.stop("a");
         group.setTime(writtenMillis + Duration.ofHours(61).toMillis());
-        group.awaitMaster(group.startElected("a", ELECTED), 0);
+        group.awaitMaster(group.startElected("a", settings()), 0);
         assertHasDeliveredWhatWaited(group.member("a"));
 
-        BrokerServer slave = group.startElected("b", ELECTED);
+        BrokerServer slave = group.startElected("b", settings());
         group.awaitSuccessor(group.member("a"));
         group.stop("a");
         group.awaitMaster(slave, 0);
@@ -108,7 +112,116 @@ class ReleasedStoresTest {
         assertHasMessagesAndTables(slave);
         assertGoesOn(slave);
         assertHasDeliveredWhatWaited(slave);
-        assertEquals(epochs, epochs("b").subList(0, 2));
+        assertEquals(epochs, epochs("b").subList(0, epochs.size()));
+    }
+
+    @Test
+    void opensTwoSitesWithTheirArchiveAndLeases() throws IOException {
+        unpack("2b085aa1");
+        String[] ofStandby = settings("standbyOf=" + group.nameServers());
+        try (BrokerGroup far = new BrokerGroup(directory);
+                AdminClient admin =
+                        AdminClient.connect(
+                                group.nameServers(), it -> it.requestTimeout(PATIENCE))) {
+            far.setTime(writtenMillis + 60_000);
+            BrokerServer standby = far.start("standby", ofStandby);
+            TwoSites.until(() -> admin.sites().status(standby.address()).isStandby());
+            assertHasListedQueues(standby); // before it can copy anything
+            assertEquals(
+                    SiteSwitch.Step.TAKEN_OVER,
+                    admin.sites().status(standby.address()).lastSwitch().step());
+
+            BrokerServer master = group.startElected("a", settings());
+            group.awaitMaster(master, 0);
+            assertEquals(
+                    "" + BrokerGroup.LOG_FILE_BYTES, group.rows(master).get("commitLogMinOffset"));
+            KeySearch search = new KeySearch("Kept", Optional.empty(), 8, 0, writtenMillis);
+            assertEquals(1, admin.messages().byKey(search, "archived0").messages().size());
+            assertArchiveLacks(3, admin, master);
+            assertPops(group, "Workers", "Jobs", "high:0", "middle:0", "low:0");
+            assertPops(group, "ByKey", "Keyed", "free:0");
+            assertPops(group, "Agents", "Sessions", "free:0");
+
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> far.admin("standbyPromote", "-b", standby.address()));
+            group.stop("a");
+            far.stop("standby");
+            far.setTime(writtenMillis + Duration.ofHours(2).toMillis());
+            BrokerServer promoted = far.start("standby", ofStandby);
+            far.awaitMaster(promoted, 0);
+
+            assertPops(far, "Workers", "Jobs", "leased:1");
+            assertPops(far, "ByKey", "Keyed", "leased:1", "behind:0");
+            assertPops(far, "Agents", "Sessions", "leased:1", "behind:0");
+            assertArchiveLacks(0, admin, promoted);
+            assertHasListedQueues(promoted);
+            far.admin("storeVerify", "-b", promoted.address());
+        }
+    }
+
+    private String[] settings(String... more) {
+        List<String> settings = new ArrayList<>(List.of(more));
+        settings.add("mappedFileSizeTimerLog=4096");
+        settings.add("transactionCheckInterval=200");
+        settings.add("transactionCheckMax=1000");
+        if (Files.exists(directory.resolve("archive"))) {
+            settings.add("archiveLocation=" + directory.resolve("archive"));
+        }
+        return Patience.with(settings.toArray(String[]::new));
+    }
+
+    private void assertHasListedQueues(BrokerServer broker) throws IOException {
+        List<String> expected = Files.readAllLines(directory.resolve("queues.txt"));
+        List<String> queues = expected.stream().map(it -> it.split(" ", 2)[0]).distinct().toList();
+        assertEquals(expected, QueueListing.of(broker.address(), queues));
+    }
+
+    /** So many messages of each of the two archived topics are only in the log. */
+    private static void assertArchiveLacks(long messages, AdminClient admin, BrokerServer master) {
+        await().atMost(PATIENCE)
+                .untilAsserted(
+                        () -> {
+                            ArchiveStatus status = admin.cluster().archiveStatus(master.address());
+                            assertEquals(List.of(), status.problems());
+                            assertEquals(List.of(), status.foreign());
+                            assertEquals(
+                                    List.of(messages, messages),
+                                    status.topics().stream()
+                                            .map(ArchiveStatus.Topic::waitingMessages)
+                                            .toList());
+                        });
+    }
+
+    /** Pops and acknowledges messages. Each is expected as {@code key:reconsumeTimes}. */
+    private static void assertPops(
+            BrokerGroup site, String name, String topic, String... expected) {
+        boolean isLite = topic.equals("Sessions");
+        SimpleConsumer.Builder builder =
+                SimpleConsumer.builder()
+                        .nameServers(site.nameServers())
+                        .group(name)
+                        .subscribe(topic)
+                        .consumeFrom(ConsumeFrom.CONSUME_FROM_FIRST_OFFSET);
+        List<String> popped = new ArrayList<>();
+        try (SimpleConsumer consumer = (isLite ? builder.lite() : builder).build()) {
+            if (isLite) {
+                consumer.liteTopics().subscribe(List.of("x", "y"));
+            }
+            await().pollInterval(Duration.ofMillis(1))
+                    .atMost(PATIENCE)
+                    .untilAsserted(
+                            () -> {
+                                for (LeasedMessage leased :
+                                        consumer.receive(32, Duration.ofSeconds(1))) {
+                                    MessageExt message = leased.message();
+                                    popped.add(
+                                            message.keys().get(0) + ":" + message.reconsumeTimes());
+                                    consumer.ack(leased);
+                                }
+                                assertTrue(popped.size() >= expected.length, popped::toString);
+                            });
+        }
+        assertEquals(List.of(expected), popped, name);
     }
 
     private void assertHasMessagesAndTables(BrokerServer broker) throws IOException {
@@ -128,6 +241,9 @@ class ReleasedStoresTest {
                             "-e",
                             Long.toString(writtenMillis));
             assertTrue(found.contains(message.msgId()), found);
+        }
+        if (Files.exists(directory.resolve("queues.txt"))) {
+            assertHasListedQueues(broker);
         }
         assertEquals(15, group.committed(broker, "G", "Orders", 3));
         String settings = group.admin("getConsumerConfig", "-g", "G");
