@@ -1,6 +1,7 @@
 package io.apogeemq.broker.replication;
 
 import io.apogeemq.remoting.protocol.replica.AttachReplicaResponseHeader;
+import io.apogeemq.store.replica.CommonHistory;
 import io.apogeemq.store.replica.RecordMark;
 import io.apogeemq.store.replica.ReplicaLog;
 import java.io.IOException;
@@ -8,9 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds out up to where the logs of a replica and its master are equal, by comparing checksums of
- * records. Two logs that have the same record at the same offset are equal before it, because a
- * record contains its offset, its time and its place in a queue.
+ * Finds out up to where the logs of a replica and its master are equal, by searching for the last record
+ * that proves their {@link CommonHistory}.
  *
  * <p>Usually the last record is equal and one request is enough. Otherwise each further request
  * narrows the range by the factor {@link #PROBES}.

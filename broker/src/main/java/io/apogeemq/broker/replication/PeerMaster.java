@@ -8,11 +8,12 @@ import io.apogeemq.remoting.protocol.admin.PropertiesText;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.protocol.query.ViewMessageRequestHeader;
 import io.apogeemq.remoting.protocol.replica.AttachReplicaResponseHeader;
+import io.apogeemq.store.replica.CommonHistory;
 import io.apogeemq.store.replica.RecordMark;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.zip.CRC32;
 
 /**
  * RocketMQ's master, which can't compare logs: it is asked for the records themselves, and for its
@@ -71,12 +72,10 @@ final class PeerMaster implements LogComparison.Master {
         if (response.code() == ResponseCode.SYSTEM_BUSY) { // a wrong "no" would cut the log
             throw new IOException("broker '" + address + "' is busy: " + response.remark());
         }
-        if (!response.isSuccess()) {
-            return false;
-        }
-        CRC32 crc = new CRC32();
-        crc.update(response.body());
-        return (int) crc.getValue() == mark.crc32();
+        return response.isSuccess()
+                && mark.equals(
+                        CommonHistory.mark(
+                                mark.physicalOffset(), ByteBuffer.wrap(response.body())));
     }
 
     private String required(Map<String, String> settings, String key) throws IOException {

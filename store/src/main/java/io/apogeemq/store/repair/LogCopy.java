@@ -27,4 +27,8 @@ public interface LogCopy {
      * @throws IOException if the copy does not answer, so that it may still have the bytes
      */
     Part read(long from, int wantedBytes) throws IOException;
+
+    default ByteBuffer bytes(long from, int wantedBytes) throws IOException {
+        return read(from, wantedBytes).bytes();
+    }
 }

@@ -1,5 +1,8 @@
 package io.apogeemq.store.repair;
 
+import static io.apogeemq.store.replica.CommonHistory.PLACE_BYTES;
+import static io.apogeemq.store.replica.CommonHistory.isHeader;
+
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.store.commitlog.RecordExtent;
 import io.apogeemq.store.commitlog.RecordScanner;
@@ -23,14 +26,13 @@ final class LogMender implements AutoCloseable {
     private static final int MIN_READ_BYTES = 4096;
     private static final int MAX_READ_BYTES = 1 << 20;
     private static final int MAX_RECORD_BYTES = 128 << 20;
-    private static final int IDENTIFYING_BYTES = RecordLayout.PHYSICAL_OFFSET + Long.BYTES;
 
     private final Damage damage;
     private final Path directory;
     private final int fileBytes;
     private final RecordScanner scanner;
     private final LogCopy copy;
-    private final SameHistory history;
+    private final Witnesses history;
     private final Consumer<LogSpan> onWritten;
     private StoreFile file; // null: none is open
     private long fileStart;
@@ -48,7 +50,7 @@ final class LogMender implements AutoCloseable {
         this.fileBytes = fileBytes;
         this.scanner = scanner;
         this.copy = copy;
-        this.history = new SameHistory(damage, copy);
+        this.history = new Witnesses(damage, copy);
         this.onWritten = onWritten;
     }
 
@@ -127,20 +129,14 @@ final class LogMender implements AutoCloseable {
     /** Where to go on if the copy is damaged too. A body may hold bytes that pass for a record. */
     private static int toNextHeader(ByteBuffer bytes, long from) {
         int at = RecordExtent.of(bytes, 0, bytes.limit(), from);
-        while (at + IDENTIFYING_BYTES <= bytes.limit() && !isHeader(bytes, at, from + at)) {
+        while (at + PLACE_BYTES <= bytes.limit() && !isHeader(bytes, at, from + at)) {
             at++;
         }
         boolean isOneRecord =
-                at + IDENTIFYING_BYTES > bytes.limit()
+                at + PLACE_BYTES > bytes.limit()
                         && isHeader(bytes, 0, from)
                         && bytes.getInt(RecordLayout.TOTAL_SIZE) == bytes.limit();
         return isOneRecord ? bytes.limit() : at;
-    }
-
-    static boolean isHeader(ByteBuffer bytes, int at, long physicalOffset) {
-        return at + IDENTIFYING_BYTES <= bytes.limit()
-                && RecordLayout.isMessage(bytes.getInt(at + RecordLayout.MAGIC))
-                && bytes.getLong(at + RecordLayout.PHYSICAL_OFFSET) == physicalOffset;
     }
 
     /** A file gets its full length last, so that a start notices one that is only begun. */

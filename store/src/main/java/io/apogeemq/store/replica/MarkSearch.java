@@ -52,8 +52,7 @@ final class MarkSearch {
             return last(file, physicalOffset);
         }
         ByteBuffer record = file.buffer().slice(last.from(), last.to() - last.from());
-        return Optional.of(
-                new RecordMark(physicalOffset, record.remaining(), ReplicaLog.crcOf(record)));
+        return Optional.of(CommonHistory.mark(physicalOffset, record));
     }
 
     /** The last of all that passes for a record and begins before a position, in the log's order. */

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
-import java.util.zip.CRC32;
 
 /**
  * The log as bytes: a master reads slices of it, a replica appends them.
@@ -189,7 +188,10 @@ public final class ReplicaLog {
             return mark.recordBytes() <= file.fileBytes() - position
                     && new RecordProbe(new RecordScanner())
                             .canRead(file, position, mark.recordBytes())
-                    && crcOf(file.buffer().slice(position, mark.recordBytes())) == mark.crc32();
+                    && mark.equals(
+                            CommonHistory.mark(
+                                    mark.physicalOffset(),
+                                    file.buffer().slice(position, mark.recordBytes())));
         } finally {
             file.release();
         }
@@ -201,11 +203,5 @@ public final class ReplicaLog {
      */
     public boolean continues(RecordMark last, long end) {
         return end <= commitLog.writtenOffset() && lastRecord(end).equals(Optional.of(last));
-    }
-
-    static int crcOf(ByteBuffer bytes) {
-        CRC32 crc = new CRC32();
-        crc.update(bytes);
-        return (int) crc.getValue();
     }
 }

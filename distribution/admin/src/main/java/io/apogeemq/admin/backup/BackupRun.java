@@ -1,9 +1,10 @@
 package io.apogeemq.admin.backup;
 
 import io.apogeemq.admin.CommandFailed;
-import io.apogeemq.common.message.RecordLayout;
+import io.apogeemq.store.replica.CommonHistory;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -135,7 +136,7 @@ final class BackupRun {
         return backup;
     }
 
-    /** The saved chunks with which the broker's log begins. Two logs that share a record are equal before it. */
+    /** The saved chunks with which the broker's log begins. The last record of each proves their {@link CommonHistory}. */
     private static List<Chunk> shared(BackupSession session, List<Chunk> saved) throws IOException {
         List<Chunk> shared =
                 new ArrayList<>(
@@ -154,8 +155,8 @@ final class BackupRun {
             return; // nothing is left to compare
         }
         for (Chunk chunk : folder.chunks()) {
-            // The header of a record has its offset, its times and the checksum of its body.
-            if (session.has(chunk.from(), folder.head(chunk, RecordLayout.MIN_RECORD_BYTES))) {
+            CommonHistory.Log saved = (from, bytes) -> ByteBuffer.wrap(folder.head(chunk, bytes));
+            if (CommonHistory.shareRecordAt(chunk.from(), saved, session::bytes)) {
                 return;
             }
         }

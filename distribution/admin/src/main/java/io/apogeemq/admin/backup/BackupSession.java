@@ -11,7 +11,7 @@ import io.apogeemq.remoting.protocol.backup.BackupRangeResponseHeader;
 import io.apogeemq.remoting.protocol.backup.BeginBackupResponseHeader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -82,10 +82,11 @@ final class BackupSession {
                 && lastRecord(chunk.from(), chunk.to()).crc32() == chunk.mark();
     }
 
-    boolean has(long from, byte[] bytes) throws IOException {
-        long to = from + bytes.length;
-        return covers(from, to)
-                && Arrays.equals(bytes, readAll(RequestCode.READ_BACKUP_LOG, from, to));
+    /** None if the log lacks any of them. */
+    ByteBuffer bytes(long from, int count) throws IOException {
+        long to = from + count;
+        return ByteBuffer.wrap(
+                covers(from, to) ? readAll(RequestCode.READ_BACKUP_LOG, from, to) : new byte[0]);
     }
 
     private boolean covers(long from, long to) {

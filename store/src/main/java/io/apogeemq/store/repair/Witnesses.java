@@ -1,13 +1,12 @@
 package io.apogeemq.store.repair;
 
-import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.store.commitlog.LogFile;
+import io.apogeemq.store.replica.CommonHistory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Proves that a copy has the same history as this log where that is damaged. The header of a record has its offsets,
- * its times, its hosts and the checksum of its body. So two logs that have the same one are equal before it.
+ * Chooses the records by which {@link CommonHistory} proves that the bytes of a copy belong where this log is damaged.
  *
  * <pre>
  * equal in both logs                                      proves
@@ -18,10 +17,7 @@ import java.nio.ByteBuffer;
  *
  * <p>Threads: confined to one.
  */
-final class SameHistory {
-
-    private static final int HEADER_BYTES =
-            RecordLayout.headerBytes(RecordLayout.IPV4_HOST_BYTES, RecordLayout.IPV4_HOST_BYTES);
+final class Witnesses {
 
     /** The copy may have lost the files that follow the damage. */
     private static final int LATER_FILES = 8;
@@ -30,7 +26,7 @@ final class SameHistory {
     private final LogCopy copy;
     private final long witness; // a header behind the damage that both have; negative: none
 
-    SameHistory(Damage damage, LogCopy copy) throws IOException {
+    Witnesses(Damage damage, LogCopy copy) throws IOException {
         this.damage = damage;
         this.copy = copy;
         this.witness = findWitness();
@@ -69,7 +65,7 @@ final class SameHistory {
         int proven = 0;
         for (int at = 0, end; at < records.limit(); at = end) {
             end = Math.min(records.limit(), at + records.getInt(at));
-            if (from + end <= confirmed || isRemnant(mine, records, at, end)) {
+            if (from + end <= confirmed || CommonHistory.isRemnant(mine, records, at, end)) {
                 proven = end;
             }
         }
@@ -81,23 +77,7 @@ final class SameHistory {
         return hasSameHeader(damage.recordBefore());
     }
 
-    private static boolean isRemnant(ByteBuffer mine, ByteBuffer records, int at, int end) {
-        int checksum = end - RecordLayout.RECORD_CRC_BYTES;
-        return end - at >= RecordLayout.MIN_RECORD_BYTES
-                && (areEqual(mine, records, at, HEADER_BYTES)
-                        || (records.getLong(checksum) == RecordLayout.RECORD_CRC_NAME
-                                && areEqual(
-                                        mine, records, checksum, RecordLayout.RECORD_CRC_BYTES)));
-    }
-
     private boolean hasSameHeader(long physicalOffset) throws IOException {
-        ByteBuffer mine = damage.log().read(physicalOffset, HEADER_BYTES).bytes();
-        return LogMender.isHeader(mine, 0, physicalOffset)
-                && areEqual(mine, copy.read(physicalOffset, HEADER_BYTES).bytes(), 0, HEADER_BYTES);
-    }
-
-    private static boolean areEqual(ByteBuffer one, ByteBuffer other, int at, int length) {
-        return Math.min(one.limit(), other.limit()) >= at + length
-                && one.slice(at, length).equals(other.slice(at, length));
+        return CommonHistory.shareRecordAt(physicalOffset, damage.log()::bytes, copy::bytes);
     }
 }
