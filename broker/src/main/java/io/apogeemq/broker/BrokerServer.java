@@ -15,6 +15,7 @@ import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.RoleKeeper;
 import io.apogeemq.broker.failover.Slaves;
 import io.apogeemq.broker.failover.Stall;
+import io.apogeemq.broker.failover.StartingMembers;
 import io.apogeemq.broker.metrics.BrokerMetrics;
 import io.apogeemq.broker.registration.NamesrvLookup;
 import io.apogeemq.broker.replication.MemberStore;
@@ -152,7 +153,7 @@ public final class BrokerServer implements AutoCloseable {
         this.byConfiguration = Leadership.CONFIGURED.telling(store::markReplicated);
         this.elected = config.failover().map(failover -> new Elected(failover, files));
         store.otherMembers().use(this::membersNow);
-        elected.ifPresent(it -> store.otherMembers().use(it.epochs));
+        elected.ifPresent(it -> store.otherMembers().use(it.epochs, it::startingMembers));
         this.roleThread = machine.loop("role", this::turn, this::roleThreadFailed);
         this.counters = new BrokerStats(config.identity().clusterName(), machine.clock());
         this.metrics =
@@ -460,7 +461,9 @@ public final class BrokerServer implements AutoCloseable {
 
         @Override
         public void caughtUp() throws IOException {
-            if (!hasCaughtUp && !isStandby) {
+            if (isStandby) {
+                term.followedMaster().ifPresent(store.otherMembers()::metAtOtherSite);
+            } else if (!hasCaughtUp) {
                 term.followedMaster().ifPresent(store.otherMembers()::met);
             }
             hasCaughtUp = true;
@@ -475,6 +478,7 @@ public final class BrokerServer implements AutoCloseable {
     private final class Elected implements RoleKeeper.Broker {
         private final LogEpochs epochs;
         private final RoleKeeper roles;
+        private final StartingMembers starting;
         private final Stall flushing;
         private final Stall changing = new Stall(OTHER_STALL, machine.clock());
 
@@ -485,7 +489,13 @@ public final class BrokerServer implements AutoCloseable {
                             flush.isSync() ? SYNC_FLUSH_STALL : OTHER_STALL.plus(flush.interval()),
                             machine.clock());
             this.epochs = new LogEpochs(files, config.store().rootDir());
+            this.starting = new StartingMembers(config.identity(), failover, files, machine);
             this.roles = new RoleKeeper(config.identity(), failover, this, files, machine);
+        }
+
+        /** Once the store is open, the role keeper speaks for this broker. */
+        List<String> startingMembers() {
+            return store.get() == null ? starting.find() : List.of();
         }
 
         Election election() {

@@ -6,9 +6,15 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.commitlog.DamagedLog;
+import io.apogeemq.store.repair.LogCopy;
+import io.apogeemq.store.replica.CommonHistory;
+import io.apogeemq.store.replica.RecordMark;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the end of the log from the slaves, for a master that has lost it: in a power cut, or because
+ * Fetches the end of the log from the slaves and the standby, for a master that has lost it: in a power cut, or because
  * its store is an older copy. Otherwise the slaves would delete messages that only they still have.
  *
  * <p>Threads: confined to one, which waits for the network.
@@ -27,6 +33,8 @@ public final class CatchUp {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
     private static final int NAME_SERVER_ATTEMPTS = 3;
     private static final int SLAVE_ATTEMPTS = 2;
+    private static final int READ_BYTES = 1 << 20;
+    private static final int MAX_DAMAGED_READS = 64;
     private static final Duration RETRY = Duration.ofMillis(200);
 
     private final BrokerIdentity identity;
@@ -73,6 +81,59 @@ public final class CatchUp {
             log.warn(
                     "the end of the log was lost, and is fetched from a slave bytes={}",
                     store.offsets().max() - before);
+        }
+    }
+
+    /** A standby leads its own site and would count a follower among its slaves, so its log is read as in a repair. */
+    void fetchFromStandby(LogCopy standby) {
+        long before = store.replicaLog().restart();
+        try {
+            if (isContinuedBy(standby, before)) {
+                append(standby, before);
+            }
+        } catch (IOException e) {
+            log.warn(
+                    "the standby can't be asked for the end of the log standby={} why={}",
+                    standby.name(),
+                    e.getMessage());
+        }
+        if (store.offsets().max() > before) {
+            log.warn(
+                    "the end of the log was lost, and is fetched from the standby bytes={}",
+                    store.offsets().max() - before);
+        }
+    }
+
+    private boolean isContinuedBy(LogCopy other, long end) throws IOException {
+        CommonHistory.Log mine = store.repairs()::read;
+        RecordMark last = store.replicaLog().lastRecord(end).orElse(null);
+        if (last == null
+                || !CommonHistory.shareRecordAt(last.physicalOffset(), mine, other::bytes)) {
+            return false;
+        }
+        // This log may end with a filler where the other one has more records.
+        ByteBuffer filler = mine.read(last.endOffset(), RecordLayout.BLANK_BYTES);
+        return !filler.hasRemaining()
+                || filler.equals(other.bytes(last.endOffset(), filler.remaining()));
+    }
+
+    private void append(LogCopy other, long from) throws IOException {
+        int damagedReads = 0;
+        long at = from;
+        ByteBuffer bytes = other.bytes(at, READ_BYTES);
+        while (bytes.hasRemaining()) {
+            at += bytes.remaining();
+            try {
+                store.replicaLog().append(bytes);
+            } catch (
+                    DamagedLog
+                            e) { // it is accepted when it comes again, so what follows is not lost
+                if (++damagedReads > MAX_DAMAGED_READS) {
+                    throw e;
+                }
+                at = store.replicaLog().restart();
+            }
+            bytes = other.bytes(at, READ_BYTES);
         }
     }
 

@@ -188,7 +188,7 @@ public final class Follower implements AutoCloseable {
         }
         LogComparison.Result result = link.compare();
         if (result instanceof LogComparison.Result.Truncate truncate) {
-            requireNothingConfirmed(truncate.logEnd(), next);
+            requireAllowed(truncate.logEnd(), next);
             log.warn(
                     "the master does not have the end of our log, removing it master={} from={} to={}",
                     from,
@@ -197,7 +197,7 @@ public final class Follower implements AutoCloseable {
             hasEnded = true;
             changes.truncate(truncate.logEnd());
         } else if (result instanceof LogComparison.Result.StartOver startOver) {
-            requireNothingConfirmed(startOver.differentFrom(), next);
+            requireAllowed(startOver.differentFrom(), next);
             log.warn(
                     "the master keeps none of our messages, starting over master={} logEnd={}",
                     from,
@@ -224,51 +224,57 @@ public final class Follower implements AutoCloseable {
         }
     }
 
-    /** Confirmed messages are given up only after an election that has accepted their loss. */
-    private void requireNothingConfirmed(long behind, Master next) throws IOException {
-        ConfirmedFile confirmed = store.replicaLog().knownConfirmed();
-        // Not the offset itself, which may be the end of a filler.
-        long end =
+    /** @throws IOException if the log behind an offset has to stay */
+    private void requireAllowed(long from, Master next) throws IOException {
+        long end = store.offsets().max();
+        ConfirmedFile file = store.replicaLog().knownConfirmed();
+        // A standby gets only confirmed bytes. The offset itself may be the end of a filler.
+        long confirmedEnd =
                 store.replicaLog()
-                        .lastRecord(confirmed.offset())
+                        .lastRecord(site.isStandby() ? end : file.offset())
                         .map(RecordMark::endOffset)
                         .orElse(0L);
-        boolean isForced =
-                epochs.filter(it -> it.at(store.offsets().max()) < next.forcedEpoch()).isPresent();
-        if (site.mayDiscard() || link.asksToDiscard()) {
-            requireRoomForCopy(store.offsets().max() - behind);
-        } else if (end > behind && site.isStandby()) {
-            throw new IOException(
-                    "master '"
-                            + next.address()
-                            + "' lacks confirmed messages, from offset '"
-                            + behind
-                            + "' to '"
-                            + end
-                            + "'. 'mqadmin standbyRejoin' gives them up");
-        } else if (end > behind && !isForced) {
-            shared.clear();
-            throw new IOException(
-                    "master '"
-                            + next.address()
-                            + "' lacks confirmed messages, from offset '"
-                            + behind
-                            + "' to '"
-                            + end
-                            + "'. To keep them, stop that master and make this broker the master."
-                            + " To give them up, stop this broker, delete '"
-                            + confirmed.path()
-                            + "', and start it");
+        Truncation.Verdict verdict =
+                new Truncation(from, end, confirmedEnd, consent(next)).decide(changes::canKeep);
+        if (verdict == Truncation.Verdict.ALLOWED) {
+            return;
         }
-    }
-
-    private void requireRoomForCopy(long bytes) throws IOException {
-        if (!changes.canKeep(bytes)) {
+        String lacks = "master '" + next.address() + "' lacks ";
+        if (verdict == Truncation.Verdict.NO_ROOM_FOR_COPY) {
             throw new IOException(
-                    "the active site lacks '"
-                            + bytes
+                    lacks
+                            + "'"
+                            + (end - from)
                             + "' bytes of this log, and their copy needs ten times as much free disk space");
         }
+        shared.clear(); // or this log would go when the master's retention has passed it
+        String choice =
+                site.isStandby()
+                        ? "To keep them, stop that site and run 'mqadmin standbyPromote --force' at this one."
+                                + " 'mqadmin standbyRejoin' gives them up"
+                        : "To keep them, stop that master and make this broker the master."
+                                + " To give them up, stop this broker, delete '"
+                                + file.path()
+                                + "', and start it";
+        throw new IOException(
+                lacks
+                        + "confirmed messages, from offset '"
+                        + from
+                        + "' to '"
+                        + confirmedEnd
+                        + "'. "
+                        + choice);
+    }
+
+    private Truncation.Consent consent(Master next) {
+        boolean isForced =
+                epochs.filter(it -> it.at(store.offsets().max()) < next.forcedEpoch()).isPresent();
+        if (isForced || site.mayDiscard() || link.asksToDiscard()) {
+            return Truncation.Consent.GIVEN;
+        }
+        return link.isSynchronous()
+                ? Truncation.Consent.NONE
+                : Truncation.Consent.ASYNCHRONOUS_TAIL;
     }
 
     private void closeLink() {

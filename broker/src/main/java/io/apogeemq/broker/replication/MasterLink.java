@@ -147,6 +147,11 @@ final class MasterLink implements AutoCloseable {
         return asksToDiscard;
     }
 
+    /** Whether the master acknowledges only what its slaves have. */
+    boolean isSynchronous() {
+        return isSynchronous;
+    }
+
     /** Connects after an equal comparison. */
     LogReceiver connect(LogComparison.Result.Follow admitted) throws IOException {
         if (epochs.isPresent() && isMasterOurs) {

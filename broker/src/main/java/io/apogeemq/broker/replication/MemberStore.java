@@ -121,7 +121,11 @@ public final class MemberStore implements AutoCloseable {
         if (isOpen) {
             return store.repairs().read(from, maxBytes);
         }
-        long safeEnd = Math.max(closed.flushedOffset(), confirmedAtStart);
+        // Behind its end, only a log of RocketMQ can have the remains of another history.
+        long safeEnd =
+                closed.hasCrashed()
+                        ? Long.MAX_VALUE
+                        : Math.max(closed.flushedOffset(), confirmedAtStart);
         if (from >= safeEnd) {
             throw new IOException("its recovery may still truncate it at offset '" + safeEnd + "'");
         }
@@ -134,7 +138,7 @@ public final class MemberStore implements AutoCloseable {
 
     /** Opens the store for a master's log. */
     public void openAsSlave() throws IOException {
-        openWithoutHole();
+        openRepaired();
         store.follow();
         markReplicated();
         if (config.isElected()) {
@@ -143,7 +147,7 @@ public final class MemberStore implements AutoCloseable {
     }
 
     /**
-     * Opens the store of a configured master, with the messages that only its slaves still have.
+     * Opens the store of a configured master, with the messages that only its slaves or its standby still have.
      *
      * @param lacksNameServers whether the address server has not named them, so no slave can be found
      */
@@ -154,7 +158,7 @@ public final class MemberStore implements AutoCloseable {
             requireNotWiped();
             return;
         }
-        openWithoutHole();
+        openRepaired();
         truncateLostEnd();
         if (isSynchronous && lacksNameServers && (isIncomplete || store.offsets().max() == 0)) {
             throw new MqException(
@@ -170,6 +174,7 @@ public final class MemberStore implements AutoCloseable {
             store.follow();
             store.start();
             catchUp.run(members, isSynchronous && isIncomplete ? SLAVES_TIMEOUT : Duration.ZERO);
+            otherMembers.runningStandby(client).ifPresent(catchUp::fetchFromStandby);
             applyAll();
         }
     }
@@ -203,24 +208,30 @@ public final class MemberStore implements AutoCloseable {
         return new GroupMembers(current.identity(), current.nameServers(), client, machine.clock());
     }
 
-    /**
-     * After a power cut or a failed flush, records can be missing between others. The log is cut
-     * there, and the rest is fetched again.
-     */
-    private void openWithoutHole() throws IOException {
+    /** After a crash, records can be missing between others. The other copies are asked for them before anything is cut. */
+    private void openRepaired() throws IOException {
         confirmedAtStart = closed.confirmedOffset();
         repairer.restoreFiles();
         boolean hadPowerCut = closed.hadPowerCut();
-        if (hadPowerCut || closed.hasHole()) {
-            boolean isSync = config.store().flush().isSync();
-            if (!isSync) {
-                markIncomplete();
-            }
-            long whole = closed.wholeBelow();
-            // A hole that no power cut explains is damage, and only this log may have the rest.
-            if (!hadPowerCut || (isSync && whole < confirmedAtStart)) {
-                repairer.repairClosed(whole, hadPowerCut ? confirmedAtStart - 1 : Long.MAX_VALUE);
-                whole = closed.wholeBelow();
+        boolean hasHole = closed.hasHole();
+        if ((hadPowerCut || hasHole) && !config.store().flush().isSync()) {
+            markIncomplete();
+        }
+        if (hasHole) {
+            // A volume that is mounted again passes for a power cut, so this may be damage too.
+            repairer.repairClosed(
+                    closed.wholeBelow(), hadPowerCut ? confirmedAtStart - 1 : Long.MAX_VALUE);
+            hasHole = closed.hasHole();
+        }
+        if (hasHole && (!hadPowerCut || closed.wholeBelow() < confirmedAtStart)) {
+            markIncomplete();
+        }
+        // A hole that no power cut explains is damage, and only this log may have the rest.
+        if (hadPowerCut) {
+            long whole =
+                    hasHole ? closed.wholeFrom(closed.behindChangedBytes()) : closed.wholeBelow();
+            if (hasHole && !mayCutAtHole(whole)) {
+                whole = closed.wholeFrom(confirmedAtStart);
             }
             closed.truncate(whole);
         }
@@ -229,6 +240,17 @@ public final class MemberStore implements AutoCloseable {
         if (store.damage().lostBytes() > 0 || store.offsets().max() < confirmedAtStart) {
             markIncomplete();
         }
+    }
+
+    /** Whoever sets ASYNC_FLUSH accepts that a power cut takes the end of the log. */
+    private boolean mayCutAtHole(long hole) throws IOException {
+        Truncation.Consent consent =
+                config.store().flush().isSync()
+                        ? Truncation.Consent.NONE
+                        : Truncation.Consent.GIVEN;
+        var truncation =
+                new Truncation(hole, Math.max(hole, confirmedAtStart), confirmedAtStart, consent);
+        return truncation.decide(closed::canKeep) == Truncation.Verdict.ALLOWED;
     }
 
     private void open() {

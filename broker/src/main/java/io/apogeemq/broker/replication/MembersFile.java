@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code members}: the addresses of the other members at this site, one a line, the most recently seen first.
+ * A file with the addresses of the other members at one site, one a line, the most recently seen first.
  * The name servers don't know a member that is down or still starting.
  *
  * <p>Threads: any that may wait for the disk; guarded by this.

@@ -5,11 +5,14 @@ import io.apogeemq.broker.failover.Master;
 import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.replica.ReadLogResponseHeader;
+import io.apogeemq.remoting.protocol.replica.SiteStatus;
 import io.apogeemq.store.repair.LogCopies;
 import io.apogeemq.store.repair.LogCopy;
 import io.apogeemq.store.replica.EpochFile;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,14 +22,22 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The other members of this broker name, as copies of its log: those that the name servers know or have known, the
- * master that it follows, and the slaves that have followed it. It outlives the roles of its broker.
+ * master that it follows, the slaves that have followed it, and the master of the other site.
+ * It outlives the roles of its broker.
  *
  * <p>Threads: any.
  */
 public final class OtherMembers implements LogCopies {
+
+    private static final Logger log = LoggerFactory.getLogger(OtherMembers.class);
+
+    /** The other site may have failed over, but each silent address delays the start. */
+    private static final int ASKED_STANDBYS = 3;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final ReadLogResponseHeader NO_HISTORY = new ReadLogResponseHeader(0, 0, 0);
@@ -43,7 +54,8 @@ public final class OtherMembers implements LogCopies {
     private final BooleanSupplier isReplicated;
     private final LongSupplier confirmedOffset;
     private final MembersFile ofThisSite;
-    private volatile Optional<String> standby = Optional.empty();
+    private final MembersFile ofOtherSite;
+    private volatile Supplier<List<String>> starting = List::of;
     private volatile boolean hasMetOne;
     private volatile Supplier<Current> current;
     private volatile Optional<LogEpochs> epochs = Optional.empty();
@@ -60,6 +72,10 @@ public final class OtherMembers implements LogCopies {
                 new MembersFile(
                         new AtomicFile(files, config.configDir().resolve("members")),
                         machine.clock());
+        this.ofOtherSite =
+                new MembersFile(
+                        new AtomicFile(files, config.configDir().resolve("membersOfOtherSite")),
+                        machine.clock());
         this.isReplicated = isReplicated;
         this.confirmedOffset = confirmedOffset;
         this.current = () -> new Current(config.nameServers(), Duration.ZERO, Optional.empty());
@@ -69,9 +85,14 @@ public final class OtherMembers implements LogCopies {
         current = settings;
     }
 
-    /** For a broker with a controller. */
-    public void use(LogEpochs ofLog) {
+    /**
+     * For a broker with a controller.
+     *
+     * @param atController members that no name server knows, because they are starting; may wait for the network
+     */
+    public void use(LogEpochs ofLog, Supplier<List<String>> atController) {
         epochs = Optional.of(ofLog);
+        starting = atController;
     }
 
     /** A member that stops is waited for, although the name servers forget it at once. May wait for the disk. */
@@ -80,9 +101,38 @@ public final class OtherMembers implements LogCopies {
         ofThisSite.with(List.of(address));
     }
 
-    void metStandby(String address) {
+    /** The same for the standby of this master, or the master that this standby follows. */
+    public void metAtOtherSite(String address) {
         hasMetOne = true;
-        standby = Optional.of(address);
+        ofOtherSite.with(List.of(address));
+    }
+
+    boolean knows(String address) {
+        return ofThisSite.with(List.of()).contains(address)
+                || ofOtherSite.with(List.of()).contains(address);
+    }
+
+    /** The master of the other site, if it answers and has not been promoted. */
+    Optional<LogCopy> runningStandby(Caller client) {
+        var calls = new BrokerCalls(client, TIMEOUT, machine.clock());
+        return ofOtherSite.with(List.of()).stream()
+                .limit(ASKED_STANDBYS)
+                .filter(it -> isStandby(it, calls))
+                .findFirst()
+                .map(it -> copyAt(it, calls, false));
+    }
+
+    private static boolean isStandby(String address, BrokerCalls calls) {
+        try {
+            return SiteStatus.fromJson(calls.body(address, RequestCode.GET_SITE_STATUS))
+                    .isStandby();
+        } catch (IOException | RuntimeException e) { // another process may answer anything
+            log.warn(
+                    "the standby can't be asked for the end of the log standby={} why={}",
+                    address,
+                    e.getMessage());
+            return false;
+        }
     }
 
     /** Notes the members that are registered: slaves don't meet each other. */
@@ -121,30 +171,27 @@ public final class OtherMembers implements LogCopies {
     public Session open() {
         Caller client = machine.client();
         List<String> registered = registered(client);
-        // The other site has its own epochs, and may have confirmed what a forced switch has given
-        // up.
-        List<String> near = ofThisSite.with(registered);
+        Set<String> near = new LinkedHashSet<>(starting.get());
+        near.addAll(ofThisSite.with(registered));
         Set<String> addresses = new LinkedHashSet<>(registered);
         current.get().master().ifPresent(addresses::add);
-        standby.ifPresent(addresses::add);
         addresses.addAll(near);
+        addresses.addAll(ofOtherSite.with(List.of()));
         addresses.remove(config.identity().address());
         var calls = new BrokerCalls(client, TIMEOUT, machine.clock());
-        int fileBytes = config.store().commitLogFileBytes();
         return new Session(
-                addresses.stream()
-                        .<LogCopy>map(
-                                it ->
-                                        new MemberCopy(
-                                                config.identity(),
-                                                it,
-                                                calls,
-                                                fileBytes,
-                                                near.contains(it)
-                                                        ? this::historyAt
-                                                        : at -> NO_HISTORY))
-                        .toList(),
+                addresses.stream().map(it -> copyAt(it, calls, near.contains(it))).toList(),
                 client::close);
+    }
+
+    /** The other site has its own epochs, and may have confirmed what a forced switch has given up. */
+    private LogCopy copyAt(String address, BrokerCalls calls, boolean isOfThisSite) {
+        return new MemberCopy(
+                config.identity(),
+                address,
+                calls,
+                config.store().commitLogFileBytes(),
+                isOfThisSite ? this::historyAt : at -> NO_HISTORY);
     }
 
     /** What this broker knows of the epoch in which the log at an offset was written. */

@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
 public final class RepairFeature {
 
     private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration REMINDER_INTERVAL = Duration.ofHours(1);
     private static final int MAX_LISTED = 10;
     private static final long MASTER_ID = 0;
 
@@ -62,10 +63,14 @@ public final class RepairFeature {
             // A master that fetches the end of its log can't wait: it would have to answer the
             // repair.
             if ((isStandby || header.brokerId() != MASTER_ID) && header.isAtEnd()) {
+                boolean isNew = !members.knows(header.brokerAddr());
                 if (isStandby) {
-                    members.metStandby(header.brokerAddr());
+                    members.metAtOtherSite(header.brokerAddr());
                 } else {
                     members.met(header.brokerAddr());
+                }
+                if (isNew) {
+                    repairs.askNewCopy();
                 }
                 repairs.expectCopies();
                 List<RecordMark> marks = Marks.read(request.body().nioBuffer());
@@ -81,6 +86,15 @@ public final class RepairFeature {
             }
             attach.process(request, reply);
         };
+    }
+
+    /** Keeps a standby from being forgotten while it stays connected. */
+    void remember(FeatureHost host, Standbys standbys) {
+        host.every(
+                REMINDER_INTERVAL,
+                "standby-address",
+                () -> standbys.status().forEach(it -> members.metAtOtherSite(it.address())),
+                host.admin());
     }
 
     private Map<String, String> statusRows() {

@@ -56,6 +56,7 @@ public final class ReplicationFeature {
                         members::slaves);
         acks = host.onMaster(() -> newAcks(config.send));
 
+        repair.remember(host, replicas.standbys());
         var attach = repair.repairingFirst(replicas::attach);
         host.serve(ATTACH_REPLICA, attach, Permission.SERVER, ADMIN, ANY_ROLE);
         host.serve(ATTACH_STANDBY, attach, Permission.SERVER, ADMIN, FOLLOWED);

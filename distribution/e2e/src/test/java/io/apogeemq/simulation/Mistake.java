@@ -56,8 +56,8 @@ enum Mistake {
             "!WRONG && $0"),
     TRUNCATES_WHAT_WAS_CONFIRMED(
             Layout.Kind.SYNC_MASTER,
-            "replication/Follower",
-            "end > behind && !isForced",
+            "replication/Truncation",
+            "confirmedEnd > from",
             "!WRONG && $0"),
     CONFIRMS_A_CHANGE_THAT_ONLY_IT_HAS(
             Layout.Kind.ELECTED,

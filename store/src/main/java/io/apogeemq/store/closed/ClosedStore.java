@@ -16,9 +16,11 @@ import io.apogeemq.store.file.PageCacheId;
 import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
+import io.apogeemq.store.repair.FileCopy;
 import io.apogeemq.store.replica.ConfirmedFile;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -29,6 +31,8 @@ import java.util.List;
  * <p>Threads: each instance is confined to one; it locks out other processes and open stores.
  */
 public final class ClosedStore {
+
+    private static final int SECTOR_BYTES = 512;
 
     private final StoreConfig config;
     private final StoreFiles files;
@@ -46,7 +50,8 @@ public final class ClosedStore {
         return hasCrashed() && !PageCacheId.of(files, layout).isSameAs(cache);
     }
 
-    private boolean hasCrashed() throws IOException {
+    /** Whether this store was not closed, or is being opened. False for RocketMQ's stores. */
+    public boolean hasCrashed() throws IOException {
         return files.exists(layout.abortFile())
                 && StoreCheckpoint.read(files, layout.checkpointFile()).found().isOurs();
     }
@@ -68,6 +73,45 @@ public final class ClosedStore {
         }
     }
 
+    /** From where on a power cut may explain the damage behind the checkpoint: it loses writes, but changes no bytes. */
+    public long behindChangedBytes() throws IOException {
+        StoreCheckpoint.Found found = StoreCheckpoint.read(files, layout.checkpointFile()).found();
+        RecordScanner scanner = new RecordScanner(found::checksumsFrom);
+        var log = new FileCopy("this store", files, LogFile.of(files, layout.commitLogDir()));
+        long behind = found.flushedOffset();
+        try (LogWalk walk =
+                new LogWalk(
+                        files,
+                        log.log(),
+                        LogWalk.Range.behind(behind),
+                        scanner,
+                        stale -> false,
+                        bytes -> {})) {
+            for (LogWalk.Step step = walk.next(); step != LogWalk.Step.END; step = walk.next()) {
+                if (step == LogWalk.Step.DAMAGE || step == LogWalk.Step.GAP) {
+                    if (mayBeLostWrite(log, walk.rangeFrom(), walk.rangeTo())) {
+                        break;
+                    }
+                    behind = walk.rangeTo();
+                }
+            }
+        }
+        return behind;
+    }
+
+    /** The log is written over zeros, so a lost write leaves zeros up to the end of a sector. */
+    private boolean mayBeLostWrite(FileCopy log, long from, long to) throws IOException {
+        long at = from;
+        while (at < to) {
+            at = Math.min(to, at + SECTOR_BYTES - at % config.commitLogFileBytes() % SECTOR_BYTES);
+            ByteBuffer last = log.bytes(at - 1, 1);
+            if (!last.hasRemaining() || last.get(0) == 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** How much of the log the last checkpoint has found on disk; no recovery truncates it. */
     public long flushedOffset() throws IOException {
         return StoreCheckpoint.read(files, layout.checkpointFile()).found().flushedOffset();
@@ -83,10 +127,14 @@ public final class ClosedStore {
      * survived though earlier ones are lost: a store that rejoins its replicas must truncate them.
      */
     public long wholeBelow() throws IOException {
+        return wholeFrom(flushedOffset());
+    }
+
+    /** The same for the log from a record boundary on. */
+    public long wholeFrom(long from) throws IOException {
         StoreCheckpoint.Found found = StoreCheckpoint.read(files, layout.checkpointFile()).found();
         RecordScanner scanner = new RecordScanner(found::checksumsFrom);
-        LogWalk.Range range =
-                new LogWalk.Range(found.flushedOffset(), Long.MAX_VALUE, true, Integer.MAX_VALUE);
+        LogWalk.Range range = new LogWalk.Range(from, Long.MAX_VALUE, true, Integer.MAX_VALUE);
         List<LogFile> log = LogFile.of(files, layout.commitLogDir());
         try (LogWalk walk = new LogWalk(files, log, range, scanner, stale -> false, bytes -> {})) {
             long batchFrom = 0;

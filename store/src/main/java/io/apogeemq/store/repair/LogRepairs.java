@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +59,7 @@ public final class LogRepairs implements AutoCloseable {
     private volatile boolean isClosed; // written under this
 
     private volatile boolean hasNewPatience;
+    private final AtomicBoolean hasNewCopy = new AtomicBoolean();
 
     // confined to repair
     private String trouble = ""; // of this turn
@@ -208,6 +210,14 @@ public final class LogRepairs implements AutoCloseable {
         }
     }
 
+    /** Asks a member that was not known before for what was given up, before more readers pass it. */
+    public void askNewCopy() {
+        hasNewCopy.set(true);
+        if (reports.firstPending() != DamageReports.NONE || !reports.lost().isEmpty()) {
+            wake();
+        }
+    }
+
     /** Waits a moment for the repair that a read has found under way. */
     public void pause() {
         if (isClosed) {
@@ -234,7 +244,9 @@ public final class LogRepairs implements AutoCloseable {
 
     private long turn() {
         SortedMap<Long, Long> pending = reports.pending();
-        boolean retries = !reports.lost().isEmpty() && clock.nanoTime() - retryNanos >= 0;
+        boolean isHurried = hasNewCopy.getAndSet(false);
+        boolean retries =
+                !reports.lost().isEmpty() && (isHurried || clock.nanoTime() - retryNanos >= 0);
         if (retries) {
             reports.lost().forEach(lost -> pending.putIfAbsent(lost.from(), clock.nanoTime()));
         }
