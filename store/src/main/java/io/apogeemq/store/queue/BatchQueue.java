@@ -211,6 +211,14 @@ final class BatchQueue extends ConsumeQueue {
     private boolean readUnits(long from, int max, EntryBuffer target) throws IOException {
         target.clear();
         int wanted = (int) Math.min(maxOffset() - from, Math.min(max, target.capacity()));
+        BatchUnit unplaced = repair.unplacedOrNull(from);
+        if (wanted > 0 && unplaced != null) {
+            target.add(
+                    unplaced.physicalOffset(),
+                    unplaced.recordBytes(),
+                    ConsumeQueueEntry.TAGS_IN_RECORD);
+            return true;
+        }
         if (wanted <= 0 || repair.lostFrom(from) > 0) {
             return false;
         }
@@ -233,9 +241,17 @@ final class BatchQueue extends ConsumeQueue {
     }
 
     @Override
-    void restoreBlank(long queueOffset) throws IOException {
+    void restoreBlank(DispatchRecord record) throws IOException {
         repair.forgetLost();
-        super.restoreBlank(queueOffset);
+        EntryBuffer entry = new EntryBuffer(1);
+        BatchUnit unit = BatchUnit.of(record);
+        // Newer messages may have got its offsets.
+        if (hasPlace(unit.end())
+                && !readUnits(unit.base(), 1, entry)
+                && !readUnits(unit.end() - 1, 1, entry)) {
+            repair.keep(unit);
+        }
+        super.restoreBlank(record);
     }
 
     private int freeCursor() {

@@ -766,7 +766,8 @@ public sealed class ConsumeQueue permits BatchQueue {
     }
 
     /** Restores an entry without a message, whose record was repaired; on the dispatch thread. */
-    void restoreBlank(long queueOffset) throws IOException {
+    void restoreBlank(DispatchRecord record) throws IOException {
+        long queueOffset = record.queueOffset();
         EntryBuffer entry = new EntryBuffer(1);
         readStored(queueOffset, 1, entry);
         if (entry.count() > 0 && !entry.hasMessage(0)) {

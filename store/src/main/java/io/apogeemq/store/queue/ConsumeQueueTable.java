@@ -335,7 +335,7 @@ public final class ConsumeQueueTable implements DerivedStore {
             accept(record);
             ConsumeQueue queue = findOrNull(record.topic(), record.queueId());
             if (queue != null && queue.hasPlace(record.queueOffset())) {
-                queue.restoreBlank(record.queueOffset());
+                queue.restoreBlank(record);
             }
         }
         return !lacks(record);

@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,6 +15,9 @@ import org.slf4j.LoggerFactory;
  * Restores damaged units of a {@link BatchQueue} from the log. A search that believes only units which
  * the log confirms finds the nearest of them on both sides of an offset. The units in between are
  * written anew, from the records in between.
+ *
+ * <p>A record that was damaged when the queue was built has no place between its neighbours. Once it is
+ * repaired, its unit is kept in memory, and each process finds it again in the log.
  *
  * <p>Consumers wait for this, so one call reads at most a few MiB of the log, and the next one
  * continues there.
@@ -23,12 +28,13 @@ final class UnitRepair {
     /** More of the log must be read: call again. */
     static final long NOT_YET = -2;
 
-    /** The log has no readable record with that offset. */
+    /** No unit in the files has that offset. */
     static final long LOST = -1;
 
     private static final Logger logger = LoggerFactory.getLogger(UnitRepair.class);
     private static final int BYTES_PER_CALL = 4 << 20;
     private static final int UNITS_PER_READ = 128;
+    private static final int MAX_UNPLACED = 50_000; // about 5 MB
 
     private record Range(long from, long to) {}
 
@@ -38,6 +44,7 @@ final class UnitRepair {
     private final LogView log;
     private final ReentrantLock removal;
 
+    private final NavigableMap<Long, BatchUnit> unplaced = new ConcurrentSkipListMap<>(); // by base
     private volatile Range lost = new Range(0, 0); // the last queue offsets that had no record
     private Run unfinished; // guarded by removal; null if there is none
 
@@ -52,12 +59,28 @@ final class UnitRepair {
     /** The number of offsets from this one on that are known to have no record. */
     long lostFrom(long queueOffset) {
         Range range = lost;
-        return queueOffset >= range.from ? Math.max(0, range.to - queueOffset) : 0;
+        if (queueOffset < range.from || queueOffset >= range.to) {
+            return 0;
+        }
+        Long next = unplaced.higherKey(queueOffset);
+        return (next == null ? range.to : Math.min(next, range.to)) - queueOffset;
     }
 
     /** The log was repaired. */
     void forgetLost() {
         lost = new Range(0, 0);
+    }
+
+    /** Keeps the unit of a record that has no place in the files. */
+    void keep(BatchUnit unit) {
+        if (unplaced.size() < MAX_UNPLACED) {
+            unplaced.put(unit.base(), unit);
+        }
+    }
+
+    BatchUnit unplacedOrNull(long queueOffset) {
+        var entry = unplaced.isEmpty() ? null : unplaced.floorEntry(queueOffset);
+        return entry != null && entry.getValue().holds(queueOffset) ? entry.getValue() : null;
     }
 
     /** Returns the index of the right unit for an offset, {@link #LOST} or {@link #NOT_YET}. */
@@ -153,7 +176,7 @@ final class UnitRepair {
         boolean proceed(LogReplay replay) throws IOException {
             long places = range.to - range.from;
             for (long pause = at + BYTES_PER_CALL;
-                    at <= newest && found.size() < places;
+                    at <= newest && (found.size() < places || hasGap());
                     at = replay.next()) {
                 if (at >= pause) {
                     return false;
@@ -161,11 +184,24 @@ final class UnitRepair {
                 if (replay.read(at, Long.MAX_VALUE)
                         && RecordPlaces.first(replay.record(), topic, queueId)
                                 != RecordPlaces.NONE) {
-                    found.add(BatchUnit.of(replay.record()));
+                    BatchUnit unit = BatchUnit.of(replay.record());
+                    if (found.size() < places) {
+                        found.add(unit);
+                    } else if (unit.base() >= placedBelow() && unit.end() <= endOffset) {
+                        keep(unit);
+                    }
                 }
             }
             write(places - found.size());
             return true;
+        }
+
+        private boolean hasGap() {
+            return before != null && placedBelow() < endOffset;
+        }
+
+        private long placedBelow() {
+            return (found.isEmpty() ? before : found.get(found.size() - 1)).end();
         }
 
         private void write(long spare) throws IOException {

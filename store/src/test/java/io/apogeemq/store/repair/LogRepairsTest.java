@@ -483,6 +483,38 @@ class LogRepairsTest {
     }
 
     @Test
+    void restoresWhatTheDispatchHasSkippedInAPackedTopic() throws IOException {
+        List<Long> places = new ArrayList<>();
+        try (MessageStore store = open()) {
+            for (String body : List.of("first", "second", "third", "fourth", "fifth")) {
+                AppendReceipt receipt = new AppendReceipt();
+                store.stage(
+                        StoreFixture.message("Packed", 0, SysFlag.IN_PACKED_TOPIC, body, ""),
+                        receipt);
+                store.publish();
+                places.add(receipt.physicalOffset());
+            }
+        }
+        flip(mine, places.get(2) + 90);
+        StoreFixture.deleteTree(other);
+        StoreFixture.copyTree(mine, other);
+        flip(mine, places.get(1) + 90);
+        flip(mine, places.get(3) + 90);
+        Files.delete(mine.resolve("checkpoint"));
+        StoreFixture.open(config(mine)).close();
+        List<String> intact = List.of("first", "second", "fourth", "fifth");
+
+        try (MessageStore store = open()) {
+            store.repairs().awaitRepair(places.get(1));
+            await().atMost(PATIENCE).until(() -> !store.repairs().reports().lost().isEmpty());
+            assertEquals(intact, readAll(store, "Packed"));
+        }
+        try (MessageStore store = open()) {
+            assertEquals(intact, readAll(store, "Packed"));
+        }
+    }
+
+    @Test
     void anOffsetWithinARecordIsNoDamage() {
         try (MessageStore store = open()) {
             await().atMost(PATIENCE).until(() -> !store.awaitsRepair(offsets.get(7) + 100));
