@@ -250,7 +250,7 @@ public final class BrokerServer implements AutoCloseable {
         } catch (Site.NotActive e) {
             store.markStandby(e.keepsLog());
             isStandby = true;
-            term = newTerm(leadership, inRole, before, Site.Duty.STANDBY);
+            term = newTerm(leadership, inRole, before, e.duty());
         }
         // A standby is complete when it has caught up, but a controller would replace it meanwhile.
         if (next.isMaster() && (!isStandby || elected.isPresent())) {

@@ -45,6 +45,7 @@ import io.apogeemq.broker.replication.MemberStore;
 import io.apogeemq.broker.replication.RepairFeature;
 import io.apogeemq.broker.replication.Replication;
 import io.apogeemq.broker.replication.ReplicationFeature;
+import io.apogeemq.broker.replication.SiteFence;
 import io.apogeemq.broker.replication.StandbyFeature;
 import io.apogeemq.broker.replication.StoreChanges;
 import io.apogeemq.broker.retention.RetentionFeature;
@@ -139,6 +140,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                     new AccessFeature(
                             host, state, users, config.bindAddress(), this::followedMaster);
             var site = new Site(host, state, duty);
+            var fence = new SiteFence(host, site, siteChanges);
             var stats = new StatsFeature(host, state, counters);
             var topics =
                     new TopicFeature(
@@ -182,6 +184,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                     new StandbyFeature(
                             core,
                             site,
+                            fence,
                             access,
                             archive,
                             replication,

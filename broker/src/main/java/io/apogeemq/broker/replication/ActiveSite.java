@@ -9,13 +9,17 @@ import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
+import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import io.apogeemq.remoting.protocol.replica.SiteSwitch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
- * The master of the other site, as a standby finds and calls it.
+ * The master of the other site, as a standby or the {@link SiteFence} finds and calls it.
  *
  * <p>Threads: any that may wait for the network.
  */
@@ -73,6 +77,30 @@ final class ActiveSite {
                         + address
                         + "' of the other site runs, but refuses; try again, or stop it: "
                         + refusal);
+    }
+
+    /** The broker names of the cluster there, also those that are down, as far as its name servers answer. */
+    Set<String> brokerNames() {
+        var calls = new BrokerCalls(host.client(), LOOKUP_TIMEOUT, host.clock());
+        String cluster = host.identity().clusterName();
+        Set<String> names = new TreeSet<>();
+        for (String nameServer : site.otherNameServers()) {
+            try {
+                names.addAll(
+                        ClusterInfo.fromJson(
+                                        calls.body(nameServer, RequestCode.GET_BROKER_CLUSTER_INFO))
+                                .clusterAddrTable()
+                                .getOrDefault(cluster, List.of()));
+                GoneBrokers.fromJson(calls.body(nameServer, RequestCode.GET_GONE_BROKERS))
+                        .names()
+                        .stream()
+                        .filter(it -> it.cluster().equals(cluster) && !it.wasClosed())
+                        .forEach(it -> names.add(it.brokerName()));
+            } catch (IOException e) {
+                // Another one may answer, and RocketMQ's knows only the first request.
+            }
+        }
+        return names;
     }
 
     void handOver(String address, SiteSwitch step) throws IOException {

@@ -7,6 +7,7 @@ import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.site.Site;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.store.MessageStore;
@@ -45,6 +46,7 @@ public final class Follower implements AutoCloseable {
     private final Lookup master;
     private final StoreChanges changes;
     private final Site site;
+    private final Optional<CommandHeader> standbySite;
     private final SharedLogMarker shared;
     private final Clock clock;
     private final Machine machine;
@@ -84,6 +86,8 @@ public final class Follower implements AutoCloseable {
             Site site,
             StoreChanges changes) {
         this.site = site;
+        this.standbySite =
+                Optional.of(Standbys.introduction(host, site)).filter(it -> site.isStandby());
         this.identity = host.identity();
         this.epochs = epochs;
         this.store = host.store();
@@ -175,18 +179,11 @@ public final class Follower implements AutoCloseable {
 
     private void attach(Master next) throws IOException {
         String from = next.address();
-        link =
-                new MasterLink(
-                        identity,
-                        store,
-                        epochs,
-                        next,
-                        Optional.of(site.name()).filter(it -> site.isStandby()),
-                        machine);
+        link = new MasterLink(identity, store, epochs, next, standbySite, machine);
         if (isClosing) {
             link.close();
         }
-        LogComparison.Result result = link.compare();
+        LogComparison.Result result = Rejoining.decide(link.compare(), site, store);
         if (result instanceof LogComparison.Result.Truncate truncate) {
             requireAllowed(truncate.logEnd(), next);
             log.warn(

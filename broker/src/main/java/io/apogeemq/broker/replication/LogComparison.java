@@ -139,7 +139,7 @@ final class LogComparison {
                 : foreign();
     }
 
-    private static Result foreign() {
+    static Result foreign() {
         return new Result.Foreign(
                 "it has none of our messages. If the master has lost its store, make"
                         + " this slave the master. If this store is another broker's, or older than"

@@ -7,6 +7,7 @@ import io.apogeemq.common.access.Credentials;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Link;
 import io.apogeemq.remoting.machine.Machine;
@@ -33,7 +34,7 @@ final class MasterLink implements AutoCloseable {
     private final MessageStore store;
     private final Optional<LogEpochs> epochs;
     private final Master master;
-    private final Optional<String> standbySite;
+    private final Optional<CommandHeader> standbySite;
     private final Machine machine;
     private final Caller client;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -59,7 +60,7 @@ final class MasterLink implements AutoCloseable {
             MessageStore store,
             Optional<LogEpochs> epochs,
             Master master,
-            Optional<String> standbySite,
+            Optional<CommandHeader> standbySite,
             Machine machine) {
         this.standbySite = standbySite;
         this.identity = identity;
@@ -119,7 +120,7 @@ final class MasterLink implements AutoCloseable {
                                         : RequestCode.ATTACH_REPLICA,
                                 out -> {
                                     header.write(out);
-                                    standbySite.ifPresent(it -> out.put(Standbys.SITE_FIELD, it));
+                                    standbySite.ifPresent(it -> it.write(out));
                                 },
                                 Marks.write(marks)));
         isMasterOurs = !response.isUnsupported();

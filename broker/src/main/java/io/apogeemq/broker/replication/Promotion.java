@@ -34,9 +34,6 @@ import org.slf4j.LoggerFactory;
 final class Promotion {
     private static final Logger log = LoggerFactory.getLogger(Promotion.class);
 
-    /** Neither site takes messages while the rest is copied. */
-    private static final long MAX_BYTES_BEHIND = 256 << 20;
-
     private final FeatureHost host;
     private final Site site;
     private final ActiveSite active;
@@ -100,7 +97,7 @@ final class Promotion {
         String obstacle = "";
         if (!now.isConnected()) {
             obstacle = "this standby does not follow it: " + now.state();
-        } else if (!hasTables.getAsBoolean() || now.bytesBehind() > MAX_BYTES_BEHIND) {
+        } else if (!hasTables.getAsBoolean() || now.isFarBehind()) {
             obstacle =
                     "this standby is still catching up, 'mqadmin standbyStatus' shows how far it is";
         } else if (!isForced && !now.problems().isEmpty()) {

@@ -250,6 +250,9 @@ public final class Replication implements AutoCloseable {
                         : AttachReplicaResponseHeader.NO_TICKET;
         if (ticket != AttachReplicaResponseHeader.NO_TICKET) {
             new SharedLogMarker(identity, store).set();
+            if (isStandby) {
+                standbys.remember(request.fields());
+            }
         }
         var answer =
                 new AttachReplicaResponseHeader(

@@ -5,6 +5,7 @@ import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.common.access.Action.GET;
 import static io.apogeemq.common.access.Action.UPDATE;
+import static io.apogeemq.remoting.code.RequestCode.FORGET_STANDBY;
 import static io.apogeemq.remoting.code.RequestCode.GET_SITE_STATUS;
 import static io.apogeemq.remoting.code.RequestCode.HAND_OVER_SITE;
 import static io.apogeemq.remoting.code.RequestCode.PROMOTE_STANDBY;
@@ -19,6 +20,7 @@ import io.apogeemq.broker.site.SiteChanges;
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.RequestRefused;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
@@ -41,6 +43,8 @@ public final class StandbyFeature {
 
     private final FeatureHost host;
     private final Site site;
+    private final SiteFence fence;
+    private final ActiveSite active;
     private final AccessFeature access;
     private final Confirmations confirmations;
     private final Standbys standbys;
@@ -52,6 +56,7 @@ public final class StandbyFeature {
     public StandbyFeature(
             Core core,
             Site site,
+            SiteFence fence,
             AccessFeature access,
             ArchiveFeature archive,
             ReplicationFeature replication,
@@ -64,7 +69,8 @@ public final class StandbyFeature {
         this.confirmations = core.state().confirmations();
         this.standbys = replication.replicas().standbys();
         this.changes = changes;
-        var active = new ActiveSite(host, site);
+        this.fence = fence;
+        this.active = new ActiveSite(host, site);
         this.watch =
                 following
                         .follower()
@@ -78,12 +84,15 @@ public final class StandbyFeature {
                         it -> new Promotion(host, site, active, it, following::hasTables, changes));
         watch.ifPresent(it -> host.every(CHECK_INTERVAL, "standby-check", it::check, host.admin()));
         core.stats().addStatusRows(this::rows);
+        fence.watch(standbys);
+        core.stats().addStatusRows(() -> fence.rows(standbys));
 
         host.serve(
                 GET_SITE_STATUS, this::show, Permission.cluster(GET).orServer(), ADMIN, FOLLOWED);
         host.serve(HAND_OVER_SITE, this::handOver, Permission.SERVER, ADMIN, MASTER);
         host.serve(PROMOTE_STANDBY, this::promote, Permission.cluster(UPDATE), ADMIN, FOLLOWED);
         host.serve(REJOIN_AS_STANDBY, this::rejoin, Permission.cluster(UPDATE), ADMIN, FOLLOWED);
+        host.serve(FORGET_STANDBY, this::forget, Permission.cluster(UPDATE), ADMIN, MASTER);
     }
 
     /** May wait for the disk. */
@@ -100,7 +109,10 @@ public final class StandbyFeature {
     private void show(RemotingCommand request, Reply reply) {
         requireMasterOfSite();
         String digest = request.fields().stringOr(StandbyWatch.DIGEST_FIELD, "");
-        if (digest.isEmpty()) {
+        if (request.fields().booleanOr(SiteStatus.NAMES_FIELD, false)) {
+            String names = String.join(";", active.brokerNames());
+            reply.succeed(out -> out.put(SiteStatus.NAMES_FIELD, names), status().toJson());
+        } else if (digest.isEmpty()) {
             reply.succeedWith(status());
         } else {
             boolean isEqual = digest.equals(access.digest());
@@ -119,8 +131,22 @@ public final class StandbyFeature {
 
     private void handOver(RemotingCommand request, Reply reply) {
         SiteSwitch step = read(request, Step.HANDED_OVER);
+        if (step.step() == Step.REPLACED) {
+            reply.succeed(CommandHeader.EMPTY, new byte[0]);
+            fence.giveWay(step);
+            return;
+        }
         confirmations.requireReplicas();
         resign(step, reply);
+    }
+
+    private void forget(RemotingCommand request, Reply reply) {
+        if (!standbys.status().isEmpty()) {
+            throw RequestRefused.invalid("a standby is connected to this master: stop it first");
+        }
+        confirmations.requireReplicas();
+        site.forgetStandby();
+        confirmations.answer(reply);
     }
 
     private void rejoin(RemotingCommand request, Reply reply) {
@@ -140,6 +166,10 @@ public final class StandbyFeature {
         if (site.isActive()) {
             site.record(step);
             log.warn("this site becomes a standby step={} activeSite={}", step.step(), step.site());
+        } else if (site.lastSwitch().step() == Step.REPLACED) {
+            throw new RequestRefused(
+                    ResponseCode.SYSTEM_BUSY,
+                    "this site is becoming a standby, try again in a moment");
         }
         var confirmed = confirmations.confirm();
         Confirmations.answer(confirmed, reply, new byte[0]);
@@ -174,6 +204,8 @@ public final class StandbyFeature {
                                         Boolean.toString(it.isConnected()),
                                         "apogee.standbyHandedOver",
                                         Boolean.toString(site.lastSwitch().isHandedTo(site.name())),
+                                        "apogee.standbyReplaced",
+                                        Boolean.toString(site.isReplaced()),
                                         "apogee.standbyLagSeconds",
                                         String.format(
                                                 Locale.ROOT, "%.3f", it.millisBehind() / 1000.0),

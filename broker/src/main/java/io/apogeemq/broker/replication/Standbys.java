@@ -1,14 +1,19 @@
 package io.apogeemq.broker.replication;
 
 import io.apogeemq.broker.failover.Leadership;
+import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.site.Site;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
 import io.apogeemq.store.MessageStore;
 import java.time.Duration;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The standby that is connected to this master. It has a set of its own, which no acknowledgement, election or
@@ -17,11 +22,15 @@ import java.util.List;
  * <p>Threads: safe for any thread.
  */
 final class Standbys {
+    private static final Logger log = LoggerFactory.getLogger(Standbys.class);
+
     /** There is one other site, so a new connection replaces the old one. */
     static final long ID = -2;
 
     /** The field of ATTACH_STANDBY with the name of the standby's site. */
     static final String SITE_FIELD = "site";
+
+    private static final String NAME_SERVERS_FIELD = "nameServers";
 
     /** The field by which a standby tells its slaves to give up what it lacks. */
     static final String DISCARD_FIELD = "discard";
@@ -50,6 +59,26 @@ final class Standbys {
                     "site '" + site.name() + "' is a standby too, promote one of the two");
         }
         leadership.onChange().run(); // another broker has this log now
+    }
+
+    /** What a standby says about its site in ATTACH_STANDBY. */
+    static CommandHeader introduction(FeatureHost host, Site site) {
+        return out -> {
+            out.put(SITE_FIELD, site.name());
+            out.put(NAME_SERVERS_FIELD, String.join(";", host.nameServers()));
+        };
+    }
+
+    /** Call only if the logs are equal: a record would keep this master from fetching an end that it has lost. */
+    void remember(HeaderFields introduction) {
+        String listed = introduction.stringOr(NAME_SERVERS_FIELD, "");
+        try {
+            site.rememberStandby(listed.isEmpty() ? List.of() : List.of(listed.split(";")));
+        } catch (RequestRefused e) { // a full disk must not keep the standby from copying
+            log.warn(
+                    "the standby can't be remembered until it connects again why={}",
+                    e.getMessage());
+        }
     }
 
     static void requireOtherName(Site site, String other) {

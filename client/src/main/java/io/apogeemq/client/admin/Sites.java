@@ -39,6 +39,27 @@ public final class Sites {
                 .as(SiteStatus::fromJson);
     }
 
+    /** The broker names of the cluster at the other site. Empty if this master can't learn them. */
+    public List<String> brokerNamesOfOtherSite(String brokerAddress) {
+        String names =
+                calls.ask(
+                                "the other site of broker '" + brokerAddress + "'",
+                                brokerAddress,
+                                RequestCode.GET_SITE_STATUS,
+                                out -> out.put(SiteStatus.NAMES_FIELD, true))
+                        .fields()
+                        .stringOr(SiteStatus.NAMES_FIELD, "");
+        return names.isEmpty() ? List.of() : List.of(names.split(";"));
+    }
+
+    /** Tells an active master to neither miss nor fence the other site, until a standby follows it again. */
+    public void forgetStandby(String brokerAddress) {
+        calls.ask(
+                "forgetting the standby of broker '" + brokerAddress + "'",
+                brokerAddress,
+                RequestCode.FORGET_STANDBY);
+    }
+
     /** Makes a master the standby of the active site. It truncates what that site lacks, and so do its slaves. */
     public void rejoin(String brokerAddress, SiteStatus active) {
         calls.ask(
@@ -50,6 +71,7 @@ public final class Sites {
                                 active.site(),
                                 active.nameServers(),
                                 List.of())
+                        .after(active.lastSwitch())
                         .toJson());
     }
 }

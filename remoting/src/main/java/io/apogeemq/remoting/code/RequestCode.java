@@ -683,6 +683,9 @@ public final class RequestCode {
     /** Admin tool to the master of a site: follow the active site, and give up what that lacks. */
     public static final int REJOIN_AS_STANDBY = 30_304;
 
+    /** Admin tool to the active master: the other site is gone for good. */
+    public static final int FORGET_STANDBY = 30_313;
+
     /** What a master has archived, and what keeps it from archiving. */
     public static final int GET_ARCHIVE_STATUS = 30_390;
 

@@ -66,6 +66,7 @@ import io.apogeemq.admin.metadata.ImportMetadata;
 import io.apogeemq.admin.metadata.UpdateLists;
 import io.apogeemq.admin.migrate.Migrate;
 import io.apogeemq.admin.migrate.MigrateCheck;
+import io.apogeemq.admin.standby.StandbyForget;
 import io.apogeemq.admin.standby.StandbyPromote;
 import io.apogeemq.admin.standby.StandbyRejoin;
 import io.apogeemq.admin.standby.StandbyStatus;
@@ -122,6 +123,7 @@ public final class AllCommands implements CommandList {
                 StandbyStatus.command(),
                 StandbyPromote.command(),
                 StandbyRejoin.command(),
+                StandbyForget.command(),
                 WritePermission.wipe(),
                 WritePermission.add(),
                 ServerSettings.ofNameServers(),

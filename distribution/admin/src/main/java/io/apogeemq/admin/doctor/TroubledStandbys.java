@@ -7,7 +7,7 @@ import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import java.time.Duration;
 
-/** Standbys that are far behind or could not serve their users, and switches that were not completed. */
+/** Standbys that are missing, far behind or could not serve their users, and switches that were not completed. */
 final class TroubledStandbys implements Check {
     private static final Duration MAX_LAG = Duration.ofSeconds(30);
 
@@ -16,7 +16,23 @@ final class TroubledStandbys implements Check {
         for (BrokerFacts broker : cluster.brokers()) {
             if (broker.isStandby()) {
                 examine(broker, broker.status().answer().orElseThrow(), findings);
+            } else {
+                broker.status().answer().ifPresent(it -> examineActive(broker, it, findings));
             }
+        }
+    }
+
+    private static void examineActive(BrokerFacts master, StatusRows rows, Findings findings) {
+        String state = rows.text("apogee.standbyMissing");
+        if (Boolean.parseBoolean(rows.text("apogee.otherSiteActive"))) {
+            findings.add(
+                    Finding.of(Kind.STANDBY_MISSING, Severity.CRITICAL, master.about())
+                            .variant("active")
+                            .text("state", state));
+        } else if (!state.isEmpty()) {
+            findings.add(
+                    Finding.of(Kind.STANDBY_MISSING, Severity.WARNING, master.about())
+                            .text("state", state));
         }
     }
 
@@ -24,7 +40,18 @@ final class TroubledStandbys implements Check {
         String address = standby.node().address();
         long lagMillis = Math.round(1000 * rows.number("apogee.standbyLagSeconds").orElse(0.0));
         String problems = rows.text("apogee.standbyProblems");
-        if (Boolean.parseBoolean(rows.text("apogee.standbyHandedOver"))) {
+        String state = standby.replication().answer().map(HaStatus::state).orElse("-");
+        if (Boolean.parseBoolean(rows.text("apogee.standbyReplaced"))) {
+            findings.add(
+                    Finding.of(Kind.SITE_REPLACED, Severity.CRITICAL, standby.about())
+                            .text("state", state)
+                            .command(
+                                    "standbyRejoin",
+                                    "-n",
+                                    rows.text("apogee.standbyOf"),
+                                    "-b",
+                                    address));
+        } else if (Boolean.parseBoolean(rows.text("apogee.standbyHandedOver"))) {
             findings.add(
                     finding(standby, Severity.CRITICAL)
                             .variant("handed")
@@ -34,9 +61,7 @@ final class TroubledStandbys implements Check {
             findings.add(
                     finding(standby, Severity.WARNING)
                             .millis("lag", lagMillis)
-                            .text(
-                                    "state",
-                                    standby.replication().answer().map(HaStatus::state).orElse("-"))
+                            .text("state", state)
                             .command("standbyStatus", "-b", address));
         }
         if (!problems.isEmpty()) {

@@ -12,6 +12,7 @@ import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
 import io.apogeemq.remoting.protocol.replica.SiteSwitch;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 /** Makes standbys the active masters, one after the other. Threads: confined to the main thread. */
@@ -37,11 +38,36 @@ public final class StandbyPromote {
     }
 
     private static void run(Invocation call) {
-        Targets targets = Targets.of(call);
         Sites sites = AdminClient.over(call.admin().connections(), STEP_TIMEOUT).sites();
+        if (call.arguments().has("brokerAddr")) {
+            promoteAll(call, sites, Targets.of(call), List.of());
+            return;
+        }
+        SiteSurvey site = SiteSurvey.of(call, sites, call.arguments().require("clusterName"));
+        List<String> obstacles = site.obstacles();
+        if (!obstacles.isEmpty() && !call.arguments().has("force")) {
+            throw new CommandFailed(
+                    "nothing was switched: "
+                            + String.join("; ", obstacles)
+                            + ". Correct that, or switch single brokers with -b. If the other site is lost, add --force");
+        }
+        promoteAll(call, sites, Targets.ofBrokers(site.masters()), site.missing());
+    }
+
+    private static void promoteAll(
+            Invocation call, Sites sites, Targets targets, List<String> missing) {
+        missing.forEach(it -> call.warn("Broker '" + it + "' has no master at this site."));
         Map<String, SiteStatus> byAddress = targets.ask(address -> promote(call, sites, address));
-        call.answerMembers(json -> json.objectsByName("brokers", byAddress), out -> {});
+        call.answerMembers(
+                json -> json.objectsByName("brokers", byAddress).strings("missing", missing),
+                out -> {});
         targets.requireAll();
+        if (!missing.isEmpty()) {
+            throw new CommandFailed(
+                    "the brokers "
+                            + missing
+                            + " are not switched. Unless you have retired them, start their standbys and repeat the command");
+        }
     }
 
     private static SiteStatus promote(Invocation call, Sites sites, String address) {
@@ -51,6 +77,11 @@ public final class StandbyPromote {
                     address
                             + " is active already; last switch: "
                             + StandbyStatus.text(status.lastSwitch()));
+            if (status.standbys().isEmpty()) {
+                call.warn(
+                        address
+                                + " has no standby connected. If there is another site, check with 'mqadmin standbyStatus' there that it is not active too.");
+            }
             return status;
         }
         status.following().orElseThrow().problems().forEach(it -> call.warn(address + ": " + it));
@@ -58,7 +89,7 @@ public final class StandbyPromote {
         call.line(address + " is active: " + StandbyStatus.text(status.lastSwitch()));
         if (status.lastSwitch().step() == SiteSwitch.Step.FORCED) {
             call.warn(
-                    "The other site is not fenced. Keep clients away from it until 'mqadmin standbyRejoin' has made it the standby.");
+                    "The other site is not fenced until the sites reach each other. Keep clients away from it until 'mqadmin standbyRejoin' has made it the standby.");
         }
         return status;
     }

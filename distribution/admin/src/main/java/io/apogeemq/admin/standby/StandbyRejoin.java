@@ -6,13 +6,17 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.client.admin.Cluster;
 import io.apogeemq.client.admin.Sites;
+import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /** Makes a site whose log differs the standby of the active one. Threads: confined to the main thread. */
 public final class StandbyRejoin {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration ROLE_CHANGE = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private StandbyRejoin() {}
@@ -34,8 +38,12 @@ public final class StandbyRejoin {
         String address = call.arguments().require("brokerAddr");
         Cluster cluster = call.admin().cluster();
         Sites sites = call.admin().sites();
-        SiteStatus own = sites.status(address);
-        String master = cluster.master(cluster.brokerConfig(address).get("brokerName")).address();
+        SiteStatus own = patiently(call, () -> sites.status(address));
+        String master =
+                cluster.master(
+                                patiently(call, () -> cluster.brokerConfig(address))
+                                        .get("brokerName"))
+                        .address();
         SiteStatus active = sites.status(master);
         if (master.equals(address) || active.isStandby()) {
             throw new CommandFailed(
@@ -49,9 +57,17 @@ public final class StandbyRejoin {
                                 + "' would stop taking messages, and truncate those that '"
                                 + master
                                 + "' lacks. Add --discard to accept that. The last switch: "
-                                + StandbyStatus.text(active.lastSwitch()));
+                                + StandbyStatus.text(active.lastSwitch())
+                                + own.following()
+                                        .map(it -> ". Its state: " + it.state())
+                                        .orElse(""));
             }
-            sites.rejoin(address, active);
+            patiently(
+                    call,
+                    () -> {
+                        sites.rejoin(address, active);
+                        return true;
+                    });
         }
         SiteStatus following = awaitFollowing(call, address);
         call.answer(
@@ -62,6 +78,24 @@ public final class StandbyRejoin {
                                         + " is the standby of site '"
                                         + active.site()
                                         + "'. What it has given up is in the folder truncated/ of its store."));
+    }
+
+    /** A site that has just learned of the switch is silent or busy while it changes its role. */
+    private static <T> T patiently(Invocation call, Supplier<T> request) {
+        long begin = call.clock().nanoTime();
+        while (true) {
+            try {
+                return request.get();
+            } catch (MqException e) {
+                boolean isFinal =
+                        e instanceof BrokerRefusedException it
+                                && it.code() != ResponseCode.SYSTEM_BUSY;
+                if (isFinal || call.clock().nanoTime() - begin > ROLE_CHANGE.toNanos()) {
+                    throw e;
+                }
+            }
+            call.pause(PAUSE.toNanos());
+        }
     }
 
     private static boolean isFollowing(SiteStatus status) {

@@ -73,6 +73,8 @@ public final class StandbyStatus {
                             + "; 'mqadmin standbyPromote' there completes the switch";
             case TAKEN_OVER -> site + " took over with all messages";
             case REJOINED -> "rejoining " + site;
+            case REPLACED ->
+                    "replaced by " + site + "; 'mqadmin standbyRejoin' makes this site its standby";
             case FORCED ->
                     site
                             + " took over by force with "

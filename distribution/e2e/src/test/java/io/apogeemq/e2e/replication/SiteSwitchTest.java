@@ -269,6 +269,7 @@ class SiteSwitchTest extends TwoSites {
         send(west, 5);
         until(() -> archived().size() == 10);
         List<String> kept = archived();
+        west.stop("b"); // the archive is all that the old site reaches
 
         BrokerServer old = east.start("a", place, soon, often, "archiveDeleteDelay=0");
         until(east::isRouteWritable);
@@ -280,6 +281,7 @@ class SiteSwitchTest extends TwoSites {
         assertContains("standbyRejoin", run(east, "doctor").out());
         assertEquals(kept, archived());
 
+        b = west.start("b", standby(), place, soon, often);
         west.admin("standbyRejoin", "-b", old.address(), "--discard");
         awaitCopied(b, old);
         assertEquals(

@@ -98,9 +98,8 @@ class StandbySiteTest extends TwoSites {
         send(west, 10);
 
         a = east.startMaster("a", Patience.with());
-        east.awaitMaster(a, 1);
         assertContains("--discard", failure(west, "standbyRejoin", "-b", a.address()));
-        assertFalse(status(a).isStandby());
+        assertEquals(25, east.messages(a, "Orders", QUEUES));
         west.admin("standbyRejoin", "-b", a.address(), "--discard");
         awaitCopied(b, a);
         until(() -> east.messages(slave, "Orders", QUEUES) == sent.size());

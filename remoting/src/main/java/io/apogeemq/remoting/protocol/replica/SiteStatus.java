@@ -25,6 +25,10 @@ public record SiteStatus(
         Optional<Following> following,
         List<Standby> standbys)
         implements JsonBody {
+    /** In GET_SITE_STATUS, it asks for the broker names of the other site. The reply has them, separated by ';'. */
+    public static final String NAMES_FIELD = "otherBrokerNames";
+
+    private static final long MAX_BYTES_BEHIND = 256 << 20;
 
     /**
      * How a standby follows the active site.
@@ -46,6 +50,11 @@ public record SiteStatus(
             List<String> problems) {
         public Following {
             problems = List.copyOf(problems);
+        }
+
+        /** Whether a hand-over has to wait: neither site takes messages while the rest is copied. */
+        public boolean isFarBehind() {
+            return bytesBehind > MAX_BYTES_BEHIND;
         }
     }
 

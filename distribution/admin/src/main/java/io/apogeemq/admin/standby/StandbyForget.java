@@ -1,0 +1,30 @@
+package io.apogeemq.admin.standby;
+
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.Targets;
+
+/** Tells active masters that the other site is gone for good. Threads: confined to the main thread. */
+public final class StandbyForget {
+    private StandbyForget() {}
+
+    public static Command command() {
+        return Command.named("standbyForget", Subject.CLUSTER)
+                .purpose("tell the active site that the other one is gone for good")
+                .with(OptionTexts.brokerOrCluster())
+                .examples("-c DefaultCluster", "-b 192.0.2.1:10911")
+                .runs(StandbyForget::run);
+    }
+
+    private static void run(Invocation call) {
+        Targets targets = Targets.of(call);
+        targets.each(
+                address -> {
+                    call.admin().sites().forgetStandby(address);
+                    call.line(address + " no longer looks for another site.");
+                });
+        targets.finish(call, json -> {});
+    }
+}
