@@ -45,7 +45,6 @@ record Adoption(Chain chain, TopicConfig topic) {
                                 last.topic(),
                                 folder,
                                 ChainTable.retentionMillis(topic),
-                                0,
                                 objects,
                                 offsets),
                         topic));

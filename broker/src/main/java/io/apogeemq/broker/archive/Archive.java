@@ -1,11 +1,18 @@
 package io.apogeemq.broker.archive;
 
+import io.apogeemq.store.archive.DamagedObject;
+import io.apogeemq.store.archive.ObjectIndex;
+import io.apogeemq.store.archive.ObjectName;
 import io.apogeemq.store.archive.ObjectReader;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The archive of one broker in one role: its place, its table and its problems.
@@ -13,6 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Threads: safe for any thread.
  */
 final class Archive {
+
+    private static final Logger log = LoggerFactory.getLogger(Archive.class);
 
     final String place;
 
@@ -49,16 +58,51 @@ final class Archive {
         }
         String last = chain.nameOf(chain.end() - 1);
         if (!exists(last) && !exists(chain.nameOf(chain.first()))) {
-            throw new IOException(
-                    "'"
-                            + place
-                            + "' lacks the objects of topic '"
-                            + chain.topic()
-                            + "', such as '"
-                            + last
-                            + "': correct archiveLocation, or run 'mqadmin archiveForget' if they are lost");
+            throw lacks(chain);
         }
         found(chain.folder());
+    }
+
+    IOException lacks(Chain chain) {
+        String last = chain.nameOf(chain.end() - 1);
+        return new IOException(
+                "'"
+                        + place
+                        + "' lacks the objects of topic '"
+                        + chain.topic()
+                        + "', such as '"
+                        + last
+                        + "': correct archiveLocation, or run 'mqadmin archiveForget' if they are lost");
+    }
+
+    /** Empty if the object is missing, or its index is damaged. */
+    Optional<ObjectIndex> index(Chain chain, long number) throws IOException {
+        try {
+            return Optional.of(reader.index(chain.nameOf(number)));
+        } catch (NoSuchFileException | DamagedObject e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The size of a range of objects, by a listing. */
+    long bytes(Chain chain, long from, long end) throws IOException {
+        var sum = new LongAdder();
+        objects.list(
+                chain.folder() + '/',
+                object ->
+                        ObjectName.parse(object.name())
+                                .filter(
+                                        it ->
+                                                it.number() >= from
+                                                        && it.number() < end
+                                                        && chain.has(it))
+                                .ifPresent(it -> sum.add(object.bytes())));
+        return sum.sum();
+    }
+
+    void delete(String name, String why) throws IOException {
+        objects.delete(name);
+        log.info("archived object deleted object={} why={}", name, why);
     }
 
     /** An object of this folder is known to be here. */

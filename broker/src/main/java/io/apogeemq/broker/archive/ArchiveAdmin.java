@@ -2,6 +2,7 @@ package io.apogeemq.broker.archive;
 
 import static io.apogeemq.common.access.Action.GET;
 
+import io.apogeemq.broker.config.ArchiveKeys;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateJournal;
@@ -19,7 +20,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -73,6 +73,7 @@ final class ArchiveAdmin {
         Map<String, Long> waiting = new TreeMap<>();
         unarchived.topics().keySet().forEach(topic -> waiting.put(topic, 0L));
         unarchived.all().forEach(it -> waiting.put(it.topic(), it.messages()));
+        long delay = core.host().live().values().duration(ArchiveKeys.DELETE_DELAY).toMillis();
         List<ArchiveStatus.Topic> topics = new ArrayList<>();
         for (Chain chain : archive.chains.all()) {
             Long messages = chain.isDeleted() ? null : waiting.remove(chain.topic());
@@ -84,7 +85,11 @@ final class ArchiveAdmin {
                             chain.objects().bytes(),
                             chain.lastStoreTimestamp(),
                             messages == null ? 0 : messages,
-                            chain.deletedMillis()));
+                            chain.deletedMillis(),
+                            chain.unwantedObjects(),
+                            chain.unwantedObjects() == 0
+                                    ? 0
+                                    : Math.max(0, delay - chain.deletions().longestMillis())));
         }
         waiting.forEach(
                 (topic, messages) ->
@@ -159,16 +164,6 @@ final class ArchiveAdmin {
     }
 
     private void adopt(String folder) throws IOException {
-        Optional<Chain> known = archive.chains.inFolder(folder);
-        if (known.filter(
-                        it ->
-                                it.objects().deletedBelow() < it.first()
-                                        && !archive.chains.isRestored())
-                .isPresent()) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY,
-                    "expired objects in '" + folder + "' are being deleted, try again");
-        }
         Adoption found =
                 Adoption.of(archive, folder)
                         .orElseThrow(
@@ -253,10 +248,6 @@ final class ArchiveAdmin {
             archive.takeovers.overrule();
             upkeep.noteAccess();
         }
-        journal.change(
-                () ->
-                        archive.chains.isRestored()
-                                ? List.of(ChainTable.removal(ChainTable.RESTORED))
-                                : List.of());
+        journal.change(archive.chains::entriesForRelease);
     }
 }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The archive of a broker. A master writes it; masters and slaves know its objects, and can read them. */
 public final class ArchiveFeature {
@@ -41,6 +42,7 @@ public final class ArchiveFeature {
             long foreignObjects) {}
 
     private static final Lasting<ChainTable> CHAINS = new Lasting<>();
+    private static final int TOPICS_SHOWN = 10;
 
     private final FeatureHost host;
     private final Archive archive;
@@ -162,6 +164,12 @@ public final class ArchiveFeature {
                 String.join("; ", problems()),
                 "apogee.archiveUploading",
                 writer.map(ArchiveWriter::uploading).orElse(""),
+                "apogee.archiveMostlyExpired",
+                archive.chains.all().stream()
+                        .filter(it -> host.isMaster() && it.hasMostlyExpired())
+                        .map(Chain::topic)
+                        .limit(TOPICS_SHOWN)
+                        .collect(Collectors.joining(", ")),
                 "apogee.archiveRestored",
                 Boolean.toString(archive.chains.isRestored()),
                 "apogee.archiveSkippedMessages",

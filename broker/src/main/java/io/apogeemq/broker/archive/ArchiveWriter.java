@@ -215,7 +215,8 @@ final class ArchiveWriter {
                 chain.topic(),
                 (double) object.records().plainBytes() / object.records().messages());
         String name = new ObjectName(chain.folder(), chain.end(), term).text();
-        String previous = chain.isEmpty() ? "" : chain.nameOf(chain.end() - 1);
+        String previous =
+                chain.end() == chain.objects().deletedBelow() ? "" : chain.nameOf(chain.end() - 1);
         String settings = new String(TopicConfigJson.toJson(topic.get()), UTF_8);
         List<byte[]> parts =
                 object.records().finish(name, previous, settings, object.nextOffsets());
@@ -299,7 +300,7 @@ final class ArchiveWriter {
         } else { // the topic was deleted meanwhile, and may have been adopted with this object
             var name = new ObjectName(object.folder, object.number, term);
             if (archive.chains.inFolder(object.folder).filter(it -> it.has(name)).isEmpty()) {
-                archive.objects.delete(name.text());
+                archive.delete(name.text(), "upload-obsolete");
             }
             term = newId();
         }

@@ -10,6 +10,7 @@ import io.apogeemq.store.archive.ObjectName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -25,8 +26,19 @@ public record Chain(
         long retentionMillis,
         long deletedMillis,
         Objects objects,
-        Offsets offsets)
+        Offsets offsets,
+        Deletions deletions)
         implements JsonBody {
+
+    public Chain {
+        deletions =
+                deletions.within(
+                        objects.deletedBelow, deletedMillis != 0 ? objects.end : objects.first);
+    }
+
+    Chain(String topic, String folder, long retentionMillis, Objects objects, Offsets offsets) {
+        this(topic, folder, retentionMillis, 0, objects, offsets, Deletions.NONE);
+    }
 
     /** A master wrote the objects from this number on, up to those of the next term. */
     public record Term(long from, String id) implements JsonBody {
@@ -39,7 +51,7 @@ public record Chain(
     /**
      * Which objects there are.
      *
-     * @param deletedBelow those from here to {@code first} have expired, and may still exist
+     * @param deletedBelow those from here to {@code first} have expired, and wait for their deletion
      * @param ownLogFrom those below were adopted: their physical offsets are those of another log
      */
     public record Objects(
@@ -67,7 +79,6 @@ public record Chain(
                 topic,
                 folder,
                 retentionMillis,
-                0,
                 new Objects(0, 0, 0, 0, 0, List.of()),
                 new Offsets(List.of(), List.of(), 0));
     }
@@ -133,12 +144,28 @@ public record Chain(
         return deletedMillis != 0;
     }
 
+    /** The objects below this number have expired, or their topic is deleted. */
+    long unwantedBelow() {
+        return isDeleted() ? end() : first();
+    }
+
+    /** How many wait for their deletion. */
+    long unwantedObjects() {
+        return unwantedBelow() - objects.deletedBelow;
+    }
+
+    /** Whether more objects have expired at once than are left, as after a wrong retention or clock. */
+    boolean hasMostlyExpired() {
+        return !isDeleted()
+                && deletions.largestStep(objects.deletedBelow, first()) > end() - first();
+    }
+
     Chain withRetention(long millis) {
-        return new Chain(topic, folder, millis, deletedMillis, objects, offsets);
+        return new Chain(topic, folder, millis, deletedMillis, objects, offsets, deletions);
     }
 
     Chain deletedAt(long millis) {
-        return new Chain(topic, folder, retentionMillis, millis, objects, offsets);
+        return new Chain(topic, folder, retentionMillis, millis, objects, offsets, deletions);
     }
 
     /** With the next object. */
@@ -171,16 +198,36 @@ public record Chain(
     }
 
     /**
-     * Without the objects up to a number, that one included.
+     * Without the objects below a number.
      *
+     * @param ends by queue id, the offset behind them
      * @param bytes of all that go
      */
-    Chain expiredThrough(long number, ObjectIndex object, long bytes) {
-        List<Long> first = new ArrayList<>();
-        for (int queueId = 0; queueId < queues(); queueId++) {
-            first.add(Math.max(firstOffset(queueId), object.nextOffset(queueId)));
-        }
-        return beginningAt(number + 1, Math.max(0, objects.bytes - bytes), first);
+    Chain expiredBelow(long number, IntToLongFunction ends, long bytes, long newestStoreTimestamp) {
+        List<Long> first = byQueue(id -> Math.max(firstOffset(id), ends.applyAsLong(id)));
+        return beginningAt(number, number == end() ? 0 : Math.max(0, objects.bytes - bytes), first)
+                .with(
+                        deletions.withNewest(
+                                Math.max(newestStoreTimestamp, deletions.newestStoreTimestamp())));
+    }
+
+    /**
+     * With the expired objects from this one on.
+     *
+     * @param bytes of all that come back
+     */
+    Chain revivedFrom(long number, ObjectIndex object, long bytes) {
+        return beginningAt(number, objects.bytes + bytes, beginningsOf(object));
+    }
+
+    /** As {@link #firstOffsetsIn}, with 0 for the queues that were added later. */
+    List<Long> beginningsOf(ObjectIndex object) {
+        List<Long> first = firstOffsetsIn(object);
+        return byQueue(id -> id < first.size() ? first.get(id) : 0);
+    }
+
+    List<Long> byQueue(IntToLongFunction offset) {
+        return IntStream.range(0, queues()).mapToLong(offset).boxed().toList();
     }
 
     /** With a gap before the next object. */
@@ -207,7 +254,12 @@ public record Chain(
     }
 
     private Chain with(Objects newObjects, Offsets newOffsets) {
-        return new Chain(topic, folder, retentionMillis, deletedMillis, newObjects, newOffsets);
+        return new Chain(
+                topic, folder, retentionMillis, deletedMillis, newObjects, newOffsets, deletions);
+    }
+
+    Chain with(Deletions changed) {
+        return new Chain(topic, folder, retentionMillis, deletedMillis, objects, offsets, changed);
     }
 
     static Chain read(JsonObject in) {
@@ -231,7 +283,9 @@ public record Chain(
                 new Offsets(
                         in.arrayOrEmpty("firstOffsets").toList(JsonValue::asLong),
                         in.arrayOrEmpty("nextOffsets").toList(JsonValue::asLong),
-                        in.requireLong("lastStoreTimestamp")));
+                        in.requireLong("lastStoreTimestamp")),
+                Deletions.read(
+                        in.objectOrEmpty("deletions"), in.requireLong("lastStoreTimestamp")));
     }
 
     @Override
@@ -250,6 +304,7 @@ public record Chain(
                 .integers("firstOffsets", offsets.first)
                 .integers("nextOffsets", offsets.next)
                 .member("lastStoreTimestamp", lastStoreTimestamp())
+                .member("deletions", deletions)
                 .endObject();
     }
 }

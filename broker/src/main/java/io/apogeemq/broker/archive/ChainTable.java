@@ -11,6 +11,7 @@ import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +98,16 @@ public final class ChainTable implements StateTable, TopicDependent {
 
     List<StateEntry> entriesForDeleted(String topic, long nowMillis) {
         return ofTopic(topic).map(it -> entry(it.deletedAt(nowMillis))).stream().toList();
+    }
+
+    /** All waits begin again: the original may have revoked them after the backup. */
+    List<StateEntry> entriesForRelease() {
+        List<StateEntry> entries = new ArrayList<>();
+        if (isRestored) {
+            all().forEach(it -> entries.add(entry(it.with(it.deletions().restarted()))));
+            entries.add(removal(RESTORED));
+        }
+        return entries;
     }
 
     /** Only a change of the attribute counts: a topic that was rebuilt from its queues has lost it. */

@@ -71,7 +71,7 @@ final class ForeignObjects {
                         }
                     });
             for (String name : names) {
-                archive.objects.delete(name);
+                archive.delete(name, "archiveRemove");
             }
         } while (names.size() == REMOVED_PER_LISTING);
     }

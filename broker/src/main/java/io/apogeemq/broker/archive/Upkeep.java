@@ -94,7 +94,7 @@ final class Upkeep {
         archive.problems.retain(
                 CHAIN, chains.stream().map(Chain::folder).collect(Collectors.toSet()));
         chains.forEach(this::expire);
-        boolean isDeleting = !archive.chains.isRestored() && expiry.deleteExpired();
+        boolean isDeleting = !archive.chains.isRestored() && expiry.deleteDue();
         if (now - nextSurveyNanos >= 0) {
             foreign.find();
             nextSurveyNanos = now + SURVEY_NANOS;

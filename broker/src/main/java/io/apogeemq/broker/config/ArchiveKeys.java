@@ -63,7 +63,8 @@ public final class ArchiveKeys {
                     .defaultsTo(TimeUnit.DAYS.toMillis(1))
                     .range(0, TimeUnit.DAYS.toMillis(366))
                     .reloadable()
-                    .means("how long the archived messages of a deleted topic are kept")
+                    .means(
+                            "how long expired objects, and those of a deleted topic, can still be brought back")
                     .build();
 
     public static final ConfigKey PREFERS_NEW_MESSAGES =

@@ -48,6 +48,7 @@ class ArchiveUpkeepTest {
 
     @Test
     void deletesObjectsAsTheyExpireEvenIfOneIsDamaged() throws IOException {
+        broker.set("archiveDeleteDelay=0");
         Path first = archive.resolve(broker.files().get(0));
         broker.send("T", 0, 1, 10);
         broker.awaitArchived("T");
@@ -62,6 +63,7 @@ class ArchiveUpkeepTest {
         assertEquals(1, broker.status("T").objects());
 
         broker.fixture.restartAfter(Duration.ofDays(6));
+        broker.set("archiveDeleteDelay=0");
         until(() -> broker.files().isEmpty());
         broker.send("T", 0, 1, 10);
         assertEquals(List.of(4L), broker.offsets(broker.awaitArchived("T").folder(), 0));
@@ -138,7 +140,7 @@ class ArchiveUpkeepTest {
         assertNotEquals(folder, second);
         assertEquals(List.of(0L, 1L), broker.offsets(folder, 0));
 
-        broker.fixture.skip(Duration.ofHours(25));
+        broker.set("archiveDeleteDelay=200");
         until(() -> broker.status().topics().size() == 1);
         assertEquals(List.of(), broker.offsets(folder, 0));
         assertEquals(List.of(2L), broker.offsets(second, 0));
@@ -149,7 +151,7 @@ class ArchiveUpkeepTest {
         broker.delete("T");
 
         succeeds(broker.change("adopt", folder));
-        broker.fixture.skip(Duration.ofHours(25));
+        broker.set("archiveDeleteDelay=0");
         broker.send("T", 0, 1, 10);
 
         assertEquals(folder, broker.awaitArchived("T").folder());
@@ -182,6 +184,7 @@ class ArchiveUpkeepTest {
 
     @Test
     void aReplacedSiteDeletesNothingUntilItIsReleased() throws IOException {
+        broker.set("archiveDeleteDelay=0");
         markTakeover();
         List<String> before = broker.files();
 

@@ -13,6 +13,7 @@ import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.ArchiveChangeHeader;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
@@ -25,6 +26,7 @@ import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,6 +92,44 @@ public final class ArchivingBroker implements AutoCloseable {
                                 false,
                                 attributes,
                                 false)));
+    }
+
+    /** Of a topic with one queue, whatever that drops. */
+    void setRetention(String topic, String retention) {
+        succeeds(
+                fixture.call(
+                        RequestCode.UPDATE_AND_CREATE_TOPIC,
+                        new CreateTopicRequestHeader(
+                                topic,
+                                "TBW102",
+                                1,
+                                1,
+                                6,
+                                "SINGLE_TAG",
+                                0,
+                                false,
+                                "+retention=" + retention,
+                                true)));
+    }
+
+    void set(String setting) {
+        succeeds(
+                fixture.call(
+                        RemotingCommand.request(
+                                RequestCode.UPDATE_BROKER_CONFIG,
+                                CommandHeader.EMPTY,
+                                setting.getBytes(StandardCharsets.UTF_8))));
+    }
+
+    /** What a consumer of queue 0 gets from an offset on, until a pull brings nothing. */
+    List<MessageExt> read(String topic, long from) {
+        List<MessageExt> all = new ArrayList<>();
+        Answer answer = fixture.pull(topic, 0, from);
+        while (answer.code() == ResponseCode.SUCCESS) {
+            all.addAll(answer.messages());
+            answer = fixture.pull(topic, 0, answer.number("nextBeginOffset"));
+        }
+        return all;
     }
 
     void delete(String topic) {

@@ -18,6 +18,7 @@ import java.util.Optional;
 
 /**
  * The queues of the local log as the archive's writer needs them: whole records, and nothing from the archive.
+ * They include the messages that a topic's retention hides, because that retention or the clock may be wrong.
  *
  * <p>Threads: safe for any thread; may block on the disk.
  */
@@ -66,7 +67,7 @@ public final class StoredQueues {
 
     /** 0 if there is no such queue. */
     public long minOffset(String topic, int queueId) {
-        return queues.find(topic, queueId).map(ConsumeQueue::firstReadable).orElse(0L);
+        return queues.find(topic, queueId).map(ConsumeQueue::minOffset).orElse(0L);
     }
 
     /** 0 if there is no such queue. */
@@ -81,7 +82,7 @@ public final class StoredQueues {
             return Optional.empty();
         }
         var entry = new EntryBuffer(1);
-        for (long at = Math.max(queueOffset, queue.firstReadable()); at < queue.maxOffset(); at++) {
+        for (long at = Math.max(queueOffset, queue.minOffset()); at < queue.maxOffset(); at++) {
             try {
                 queue.readOne(at, entry);
             } catch (IOException e) {
@@ -123,7 +124,7 @@ public final class StoredQueues {
                             BYTES_PER_READ,
                             EntryFilter.ALL,
                             true);
-            ReadResult result = reader.read(request);
+            ReadResult result = reader.readWithExpired(request);
             long next = at;
             if (result instanceof ReadResult.Found found) {
                 try (found) {

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 
 /**
  * Reads messages by queue and by physical offset: looks up the queue entries, applies the filter,
@@ -99,12 +100,21 @@ public final class MessageReader {
 
     /** Hot: allocates the result and one slice per contiguous run; no copy of any record. */
     public ReadResult read(ReadRequest request) {
+        return readFrom(ConsumeQueue::firstReadable, request);
+    }
+
+    /** The same with the messages that have expired, as far as the log has them. */
+    public ReadResult readWithExpired(ReadRequest request) {
+        return readFrom(ConsumeQueue::minOffset, request);
+    }
+
+    private ReadResult readFrom(ToLongFunction<ConsumeQueue> first, ReadRequest request) {
         Optional<ConsumeQueue> found = queues.find(request.topic(), request.queueId());
         if (found.isEmpty()) {
             return new ReadResult.NoSuchQueue();
         }
         ConsumeQueue queue = found.get();
-        long min = queue.firstReadable();
+        long min = first.applyAsLong(queue);
         long max = queue.maxOffset();
         long from = request.queueOffset();
         if (from == max) {

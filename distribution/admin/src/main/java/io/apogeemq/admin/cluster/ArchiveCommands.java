@@ -12,6 +12,7 @@ import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.remoting.protocol.admin.ArchiveChangeHeader;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -200,5 +201,18 @@ public final class ArchiveCommands {
                                         "-",
                                         it.folder()));
         table.print(out);
+        for (ArchiveStatus.Topic topic : status.topics()) {
+            if (topic.objectsToDelete() > 0) {
+                out.println(
+                        "TO DELETE  %d objects in %s, beginning in about %d minutes; %s brings them back"
+                                .formatted(
+                                        topic.objectsToDelete(),
+                                        topic.folder(),
+                                        Duration.ofMillis(topic.deleteInMillis()).toMinutes(),
+                                        topic.deletedMillis() == 0
+                                                ? "a longer retention"
+                                                : "archiveAdopt"));
+            }
+        }
     }
 }

@@ -30,6 +30,14 @@ final class TroubledArchives implements Check {
                             .variant("restored")
                             .command("archiveRelease", "-b", address));
         }
+        String expired = status.text("apogee.archiveMostlyExpired");
+        if (!expired.isEmpty()) {
+            findings.add(
+                    Finding.of(Kind.ARCHIVE_FAILS, Severity.WARNING, broker.about())
+                            .variant("expired")
+                            .text("topics", expired)
+                            .command("archiveStatus", "-b", address));
+        }
         long skipped = status.number("apogee.archiveSkippedMessages").orElse(0.0).longValue();
         if (skipped > 0) {
             findings.add(

@@ -84,6 +84,35 @@ class ArchivingClusterTest {
     }
 
     @Test
+    void theToolsShowAMistypedRetentionAndTheNextMasterTakesItBack() {
+        BrokerServer a = group.startElected("a", settings);
+        group.awaitMaster(a, 0);
+        BrokerServer b = group.startElected("b", settings);
+        group.awaitSuccessor(a);
+        createTopicAndArchive(a);
+        List<ArchiveStatus.Topic> whole = status(a).topics();
+
+        group.admin(
+                "updateTopic",
+                "-c",
+                "Cluster",
+                "-t",
+                "Orders",
+                "-a",
+                "+retention=1s",
+                "--dropUnconsumed");
+        until(() -> status(a).topics().get(0).objectsToDelete() == whole.get(0).objects());
+        assertTrue(group.admin("archiveStatus", "-c", "Cluster").contains("in about 1440 minutes"));
+        assertTrue(run("doctor").out().contains("expired at once: Orders"));
+        group.stop("a");
+        group.awaitMaster(b, 0);
+        group.admin("updateTopic", "-b", b.address(), "-t", "Orders", "-a", "+retention=400d");
+
+        until(() -> status(b).topics().equals(whole));
+        assertEquals(sent, dump(0));
+    }
+
+    @Test
     void aDamagedRecordIsArchivedFromTheSlavesCopy() throws IOException {
         BrokerServer a = group.startMaster("a", settings);
         group.startSlave("b", 1, settings);

@@ -27,6 +27,8 @@ public record ArchiveStatus(
      * @param lastStoreTimestamp of the newest archived message; 0 if there is none
      * @param waitingMessages those that are only in the log so far
      * @param deletedMillis when the topic was deleted; 0 while it exists
+     * @param objectsToDelete those that have expired, or all of a deleted topic. They can still be brought back
+     * @param deleteInMillis about how long the oldest of those still waits
      */
     public record Topic(
             String topic,
@@ -35,8 +37,31 @@ public record ArchiveStatus(
             long bytes,
             long lastStoreTimestamp,
             long waitingMessages,
-            long deletedMillis)
+            long deletedMillis,
+            long objectsToDelete,
+            long deleteInMillis)
             implements JsonBody {
+
+        /** Without objects that wait for their deletion. */
+        public Topic(
+                String topic,
+                String folder,
+                long objects,
+                long bytes,
+                long lastStoreTimestamp,
+                long waitingMessages,
+                long deletedMillis) {
+            this(
+                    topic,
+                    folder,
+                    objects,
+                    bytes,
+                    lastStoreTimestamp,
+                    waitingMessages,
+                    deletedMillis,
+                    0,
+                    0);
+        }
 
         public static Topic read(JsonObject in) {
             return new Topic(
@@ -46,7 +71,9 @@ public record ArchiveStatus(
                     in.longOr("bytes", 0),
                     in.longOr("lastStoreTimestamp", 0),
                     in.longOr("waitingMessages", 0),
-                    in.longOr("deletedMillis", 0));
+                    in.longOr("deletedMillis", 0),
+                    in.longOr("objectsToDelete", 0),
+                    in.longOr("deleteInMillis", 0));
         }
 
         @Override
@@ -59,6 +86,8 @@ public record ArchiveStatus(
                     .member("lastStoreTimestamp", lastStoreTimestamp)
                     .member("waitingMessages", waitingMessages)
                     .member("deletedMillis", deletedMillis)
+                    .member("objectsToDelete", objectsToDelete)
+                    .member("deleteInMillis", deleteInMillis)
                     .endObject();
         }
     }
