@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +35,9 @@ final class Archive {
     final Takeovers takeovers;
     final Problems problems;
 
+    /** The missing objects, by folder. They keep nothing else from working. */
+    final Problems losses;
+
     private final Set<String> foundFolders = ConcurrentHashMap.newKeySet();
 
     Archive(
@@ -49,11 +53,12 @@ final class Archive {
         this.takeovers = takeovers;
         this.reader = new ObjectReader(objects);
         this.problems = new Problems(objects::isClosed);
+        this.losses = new Problems(objects::isClosed);
     }
 
     /** A chain must not continue in another place than its beginning, as after a wrong {@code archiveLocation}. */
     void requireHere(Chain chain) throws IOException {
-        if (chain.isEmpty() || foundFolders.contains(chain.folder())) {
+        if (chain.isEmpty() || isFound(chain.folder())) {
             return;
         }
         String last = chain.nameOf(chain.end() - 1);
@@ -110,6 +115,10 @@ final class Archive {
         foundFolders.add(folder);
     }
 
+    boolean isFound(String folder) {
+        return foundFolders.contains(folder);
+    }
+
     private boolean exists(String name) throws IOException {
         try {
             objects.read(name, 0, 1);
@@ -123,7 +132,7 @@ final class Archive {
         return place.isEmpty() && !chains.isUnused()
                 ? List.of(
                         "topics are archived, but archiveLocation is not set: their old messages can't be read, and log files are kept")
-                : problems.all();
+                : Stream.concat(problems.all().stream(), losses.all().stream()).toList();
     }
 
     void forget(String folder) {

@@ -43,6 +43,7 @@ final class ArchiveAdmin {
     private final Archive archive;
     private final Unarchived unarchived;
     private final ForeignObjects foreign;
+    private final MissingObjects missing;
     private final Upkeep upkeep;
 
     ArchiveAdmin(
@@ -50,26 +51,29 @@ final class ArchiveAdmin {
             Archive archive,
             Unarchived unarchived,
             ForeignObjects foreign,
+            MissingObjects missing,
             Upkeep upkeep) {
         this.core = core;
         this.journal = core.state().journal();
         this.archive = archive;
         this.unarchived = unarchived;
         this.foreign = foreign;
+        this.missing = missing;
         this.upkeep = upkeep;
     }
 
     void status(RemotingCommand request, Reply reply) {
-        List<String> problems = new ArrayList<>(archive.allProblems());
-        if (problems.isEmpty() && !archive.place.isEmpty() && tryLock()) {
+        List<String> problems = new ArrayList<>();
+        if (archive.problems.all().isEmpty() && !archive.place.isEmpty() && tryLock()) {
             try {
-                foreign.find();
-            } catch (IOException e) {
+                upkeep.survey();
+            } catch (IOException | RequestRefused e) {
                 problems.add(Problems.describe(e));
             } finally {
                 upkeep.lock.unlock();
             }
         }
+        problems.addAll(archive.allProblems());
         Map<String, Long> waiting = new TreeMap<>();
         unarchived.topics().keySet().forEach(topic -> waiting.put(topic, 0L));
         unarchived.all().forEach(it -> waiting.put(it.topic(), it.messages()));
@@ -230,17 +234,18 @@ final class ArchiveAdmin {
                     "the other replicas have not confirmed this broker's log yet, try again");
         }
         archive.takeovers.requireNone();
-        if (foreign.find().stream().noneMatch(it -> it.folder().equals(folder))) {
+        if (foreign.find(name -> {}).stream().noneMatch(it -> it.folder().equals(folder))) {
             throw RequestRefused.invalid("folder '" + folder + "' has no foreign objects");
         }
         foreign.remove(folder);
     }
 
-    private void forget(String folder) {
-        if (archive.chains.inFolder(folder).isEmpty()) {
+    private void forget(String folder) throws IOException {
+        Chain chain = archive.chains.inFolder(folder).orElse(null);
+        if (chain == null) {
             throw RequestRefused.invalid("no topic of this broker is archived in '" + folder + "'");
         }
-        archive.chains.update(folder, it -> it.allExpired().deletedBelow(it.end()));
+        missing.forget(chain);
     }
 
     private void release() throws IOException {

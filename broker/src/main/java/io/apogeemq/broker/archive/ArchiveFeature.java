@@ -49,6 +49,7 @@ public final class ArchiveFeature {
     private final Unarchived unarchived;
     private final Optional<ArchiveWriter> writer;
     private final ForeignObjects foreign;
+    private final MissingObjects missing;
 
     public ArchiveFeature(Core core, Supplier<SiteSwitch> lastSwitch) {
         host = core.host();
@@ -72,7 +73,8 @@ public final class ArchiveFeature {
                         : Optional.empty();
         foreign =
                 new ForeignObjects(archive, () -> writer.map(ArchiveWriter::uploading).orElse(""));
-        var upkeep = new Upkeep(core, archive, unarchived, foreign);
+        missing = new MissingObjects(host, archive);
+        var upkeep = new Upkeep(core, archive, unarchived, foreign, missing);
 
         store.keepNumbering(topic -> chains.ofTopic(topic).isPresent());
         if (host.isMaster() && !chains.isUnused()) {
@@ -85,10 +87,13 @@ public final class ArchiveFeature {
         host.onStop("archive's calls", archive.objects); // first, so that no loop waits for one
         var hold =
                 new ArchiveHold(
-                        host, unarchived, () -> writer.map(ArchiveWriter::isStuck).orElse(true));
+                        host,
+                        unarchived,
+                        missing,
+                        () -> writer.map(ArchiveWriter::isStuck).orElse(true));
         store.retention().holds().add(ArchiveHold.NAME, hold::oldestNeeded, () -> {});
 
-        var admin = new ArchiveAdmin(core, archive, unarchived, foreign, upkeep);
+        var admin = new ArchiveAdmin(core, archive, unarchived, foreign, missing, upkeep);
         host.serve(GET_ARCHIVE_STATUS, admin::status, ArchiveAdmin.STATUS, ADMIN, MASTER);
         host.serve(CHANGE_ARCHIVE, admin::change, Permission.SUPER_USER, ADMIN, MASTER);
         core.stats().addStatusRows(this::statusRows);
@@ -170,6 +175,8 @@ public final class ArchiveFeature {
                         .map(Chain::topic)
                         .limit(TOPICS_SHOWN)
                         .collect(Collectors.joining(", ")),
+                "apogee.archiveRescuedMessages",
+                Long.toString(missing.rescuedMessages()),
                 "apogee.archiveRestored",
                 Boolean.toString(archive.chains.isRestored()),
                 "apogee.archiveSkippedMessages",

@@ -21,13 +21,19 @@ final class ArchiveHold {
     private final FeatureHost host;
     private final MessageStore store;
     private final Unarchived unarchived;
+    private final MissingObjects missing;
     private final BooleanSupplier isWriterStuck;
     private long givenUpBelow;
 
-    ArchiveHold(FeatureHost host, Unarchived unarchived, BooleanSupplier isWriterStuck) {
+    ArchiveHold(
+            FeatureHost host,
+            Unarchived unarchived,
+            MissingObjects missing,
+            BooleanSupplier isWriterStuck) {
         this.host = host;
         this.store = host.store();
         this.unarchived = unarchived;
+        this.missing = missing;
         this.isWriterStuck = isWriterStuck;
     }
 
@@ -41,10 +47,13 @@ final class ArchiveHold {
                 && (isWriterStuck.getAsBoolean() || isRefusing(RefusalReason.DISK_SPACE_LOW))) {
             givenUpBelow = Math.max(givenUpBelow, store.retention().holds().wantedBelow());
         }
-        return unarchived.all().stream()
-                .findFirst()
-                .map(it -> Math.max(givenUpBelow, it.oldest().physicalOffset()))
-                .orElse(Long.MAX_VALUE);
+        long inDoubt = missing.oldestNeeded(); // first, since it ends when its messages wait again
+        long waiting =
+                unarchived.all().stream()
+                        .findFirst()
+                        .map(it -> it.oldest().physicalOffset())
+                        .orElse(Long.MAX_VALUE);
+        return Math.max(givenUpBelow, Math.min(inDoubt, waiting));
     }
 
     private boolean isRefusing(RefusalReason reason) {

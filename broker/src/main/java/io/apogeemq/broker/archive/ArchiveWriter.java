@@ -54,6 +54,7 @@ final class ArchiveWriter {
     private static final class Upload {
         final String folder;
         final long number;
+        final List<Long> from;
         final ObjectIndex index;
         final List<byte[]> parts;
         final long skipped;
@@ -62,6 +63,7 @@ final class ArchiveWriter {
         Upload(Chain chain, ObjectIndex index, List<byte[]> parts, long skipped) {
             this.folder = chain.folder();
             this.number = chain.end();
+            this.from = chain.offsets().next();
             this.index = index;
             this.parts = parts;
             this.skipped = skipped;
@@ -78,6 +80,7 @@ final class ArchiveWriter {
     private final Map<String, Double> bytesPerMessage =
             new HashMap<>(); // of each topic's last object
     private final Map<String, Long> damagedSinceMillis = new HashMap<>();
+    private final Map<String, Long> lastNumbers = new HashMap<>(); // by folder
     private final LongAdder bytesWritten = new LongAdder();
     private final LongAdder skipped = new LongAdder();
     private String term;
@@ -159,6 +162,7 @@ final class ArchiveWriter {
         archive.problems.retain(TOPIC, names);
         damagedSinceMillis.keySet().retainAll(names);
         bytesPerMessage.keySet().retainAll(unarchived.topics().keySet());
+        lastNumbers.keySet().removeIf(it -> archive.chains.inFolder(it).isEmpty());
         boolean hasWritten = false;
         boolean hasFailed = false;
         for (Waiting waiting : all.stream().filter(this::isDue).toList()) {
@@ -214,6 +218,10 @@ final class ArchiveWriter {
         bytesPerMessage.put(
                 chain.topic(),
                 (double) object.records().plainBytes() / object.records().messages());
+        Long lastNumber = lastNumbers.put(chain.folder(), chain.end());
+        if (lastNumber != null && lastNumber >= chain.end()) {
+            term = newId(); // the chain was set back, and its old names must not get other content
+        }
         String name = new ObjectName(chain.folder(), chain.end(), term).text();
         String previous =
                 chain.end() == chain.objects().deletedBelow() ? "" : chain.nameOf(chain.end() - 1);
@@ -291,13 +299,15 @@ final class ArchiveWriter {
                 archive.chains.update(
                         object.folder,
                         now ->
-                                now.end() == object.number && !now.isDeleted()
+                                now.end() == object.number
+                                                && now.offsets().next().equals(object.from)
+                                                && !now.isDeleted()
                                         ? now.followedBy(object.index, term)
                                         : now);
         if (isRecorded) {
             bytesWritten.add(object.index.objectBytes());
             reportSkipped(object.index.topic(), object.skipped);
-        } else { // the topic was deleted meanwhile, and may have been adopted with this object
+        } else { // the chain was set back or deleted, and may have been adopted with this object
             var name = new ObjectName(object.folder, object.number, term);
             if (archive.chains.inFolder(object.folder).filter(it -> it.has(name)).isEmpty()) {
                 archive.delete(name.text(), "upload-obsolete");

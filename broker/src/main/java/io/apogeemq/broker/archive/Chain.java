@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The objects of one incarnation of a topic. They are numbered, so this record gives all their names and
@@ -19,6 +20,7 @@ import java.util.stream.IntStream;
  *
  * @param retentionMillis the topic's attribute, or 0. It is kept here because a lost {@code topics.json} must delete no object
  * @param deletedMillis when the topic was deleted; 0 while it exists
+ * @param forgotten missing objects that an operator has given up
  */
 public record Chain(
         String topic,
@@ -27,17 +29,22 @@ public record Chain(
         long deletedMillis,
         Objects objects,
         Offsets offsets,
-        Deletions deletions)
+        Deletions deletions,
+        List<Range> forgotten)
         implements JsonBody {
 
     public Chain {
         deletions =
                 deletions.within(
                         objects.deletedBelow, deletedMillis != 0 ? objects.end : objects.first);
+        forgotten =
+                forgotten.stream()
+                        .filter(it -> it.end > objects.first && it.end <= objects.end)
+                        .toList();
     }
 
     Chain(String topic, String folder, long retentionMillis, Objects objects, Offsets offsets) {
-        this(topic, folder, retentionMillis, 0, objects, offsets, Deletions.NONE);
+        this(topic, folder, retentionMillis, 0, objects, offsets, Deletions.NONE, List.of());
     }
 
     /** A master wrote the objects from this number on, up to those of the next term. */
@@ -45,6 +52,14 @@ public record Chain(
         @Override
         public void write(JsonOut out) {
             out.beginObject().member("from", from).member("id", id).endObject();
+        }
+    }
+
+    /** The numbers of adjacent objects. */
+    record Range(long from, long end) implements JsonBody {
+        @Override
+        public void write(JsonOut out) {
+            out.beginObject().member("from", from).member("end", end).endObject();
         }
     }
 
@@ -161,11 +176,13 @@ public record Chain(
     }
 
     Chain withRetention(long millis) {
-        return new Chain(topic, folder, millis, deletedMillis, objects, offsets, deletions);
+        return new Chain(
+                topic, folder, millis, deletedMillis, objects, offsets, deletions, forgotten);
     }
 
     Chain deletedAt(long millis) {
-        return new Chain(topic, folder, retentionMillis, millis, objects, offsets, deletions);
+        return new Chain(
+                topic, folder, retentionMillis, millis, objects, offsets, deletions, forgotten);
     }
 
     /** With the next object. */
@@ -235,6 +252,35 @@ public record Chain(
         return with(objects, new Offsets(keepingOwn(next), next, lastStoreTimestamp()));
     }
 
+    /**
+     * Without the objects from a number on, which become foreign.
+     *
+     * @param next by queue id, where the next object begins
+     */
+    Chain setBackTo(long end, List<Long> next, long bytes) {
+        List<Term> terms = objects.terms.stream().filter(it -> it.from < end).toList();
+        List<Long> all = byQueue(id -> id < next.size() ? next.get(id) : firstOffset(id));
+        return with(
+                new Objects(
+                        objects.deletedBelow,
+                        first(),
+                        end,
+                        Math.min(end, ownLogFrom()),
+                        bytes,
+                        terms),
+                new Offsets(offsets.first, all, lastStoreTimestamp()));
+    }
+
+    boolean hasForgotten(Range missing) {
+        return forgotten.stream().anyMatch(it -> it.from <= missing.from && missing.end <= it.end);
+    }
+
+    Chain forgetting(Range missing) {
+        List<Range> all = Stream.concat(forgotten.stream(), Stream.of(missing)).distinct().toList();
+        return new Chain(
+                topic, folder, retentionMillis, deletedMillis, objects, offsets, deletions, all);
+    }
+
     Chain allExpired() {
         return beginningAt(end(), 0, offsets.next);
     }
@@ -255,11 +301,26 @@ public record Chain(
 
     private Chain with(Objects newObjects, Offsets newOffsets) {
         return new Chain(
-                topic, folder, retentionMillis, deletedMillis, newObjects, newOffsets, deletions);
+                topic,
+                folder,
+                retentionMillis,
+                deletedMillis,
+                newObjects,
+                newOffsets,
+                deletions,
+                forgotten);
     }
 
     Chain with(Deletions changed) {
-        return new Chain(topic, folder, retentionMillis, deletedMillis, objects, offsets, changed);
+        return new Chain(
+                topic,
+                folder,
+                retentionMillis,
+                deletedMillis,
+                objects,
+                offsets,
+                changed,
+                forgotten);
     }
 
     static Chain read(JsonObject in) {
@@ -284,8 +345,9 @@ public record Chain(
                         in.arrayOrEmpty("firstOffsets").toList(JsonValue::asLong),
                         in.arrayOrEmpty("nextOffsets").toList(JsonValue::asLong),
                         in.requireLong("lastStoreTimestamp")),
-                Deletions.read(
-                        in.objectOrEmpty("deletions"), in.requireLong("lastStoreTimestamp")));
+                Deletions.read(in.objectOrEmpty("deletions"), in.requireLong("lastStoreTimestamp")),
+                in.arrayOrEmpty("forgotten")
+                        .toObjects(it -> new Range(it.requireLong("from"), it.requireLong("end"))));
     }
 
     @Override
@@ -305,6 +367,7 @@ public record Chain(
                 .integers("nextOffsets", offsets.next)
                 .member("lastStoreTimestamp", lastStoreTimestamp())
                 .member("deletions", deletions)
+                .objects("forgotten", forgotten)
                 .endObject();
     }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -34,12 +35,13 @@ final class ForeignObjects {
         return found;
     }
 
-    /** Lists all objects of the broker. */
-    List<Foreign> find() throws IOException {
+    /** Lists all objects of the broker, and passes their names on. */
+    List<Foreign> find(Consumer<String> each) throws IOException {
         SortedMap<String, Foreign> byFolder = new TreeMap<>();
         archive.objects.list(
                 archive.prefix,
                 object -> {
+                    each.accept(object.name());
                     String folder = folderOf(object.name());
                     if (isForeign(object.name())
                             && !archive.takeovers.isMarker(object.name())

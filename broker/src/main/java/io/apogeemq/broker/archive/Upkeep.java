@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /**
  * Checks that the archive can be reached, in any role. On a master it also lets objects expire, and looks for
- * foreign ones. Nothing is deleted while the check fails.
+ * foreign and missing ones. Nothing is deleted while the check fails.
  *
  * <p>Threads: runs on {@code archive-upkeep}.
  */
@@ -32,15 +32,22 @@ final class Upkeep {
     private final Archive archive;
     private final Expiry expiry;
     private final ForeignObjects foreign;
+    private final MissingObjects missing;
     private long nextCheckNanos;
     private volatile long nextSurveyNanos;
 
-    Upkeep(Core core, Archive archive, Unarchived unarchived, ForeignObjects foreign) {
+    Upkeep(
+            Core core,
+            Archive archive,
+            Unarchived unarchived,
+            ForeignObjects foreign,
+            MissingObjects missing) {
         this.core = core;
         this.host = core.host();
         this.archive = archive;
         this.expiry = new Expiry(core, archive, unarchived);
         this.foreign = foreign;
+        this.missing = missing;
         this.nextCheckNanos = host.clock().nanoTime();
         this.nextSurveyNanos = nextCheckNanos;
     }
@@ -84,7 +91,7 @@ final class Upkeep {
     }
 
     private boolean keepUp(long now) throws IOException {
-        if (!core.state().journal().isLeading() || host.store().hasUnconfirmedTail()) {
+        if (!isSettled()) {
             return true;
         }
         if (!archive.chains.isRestored()) {
@@ -94,12 +101,24 @@ final class Upkeep {
         archive.problems.retain(
                 CHAIN, chains.stream().map(Chain::folder).collect(Collectors.toSet()));
         chains.forEach(this::expire);
-        boolean isDeleting = !archive.chains.isRestored() && expiry.deleteDue();
         if (now - nextSurveyNanos >= 0) {
-            foreign.find();
+            survey();
             nextSurveyNanos = now + SURVEY_NANOS;
         }
-        return isDeleting;
+        return !archive.chains.isRestored() && expiry.deleteDue();
+    }
+
+    private boolean isSettled() {
+        return core.state().journal().isLeading() && !host.store().hasUnconfirmedTail();
+    }
+
+    /** Compares the table with a listing. Call under the lock. */
+    void survey() throws IOException {
+        var listing = new MissingObjects.Listing(archive.chains.all());
+        foreign.find(listing::add);
+        if (isSettled()) {
+            missing.compare(listing);
+        }
     }
 
     private void expire(Chain chain) {

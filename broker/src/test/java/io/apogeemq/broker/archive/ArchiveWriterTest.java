@@ -225,8 +225,31 @@ class ArchiveWriterTest {
 
         succeeds(broker.change("forget", folder));
         broker.awaitArchived("T");
-        assertEquals(List.of(2L), broker.offsets(folder, 0));
+        assertEquals(upTo(3), broker.offsets(folder, 0));
         until(() -> broker.status().problems().isEmpty());
+    }
+
+    @Test
+    void keepsTheLogIfAllObjectsHaveVanishedBeforeAStart() throws IOException {
+        start();
+        broker.create("T", 1, LONG);
+        broker.create("Other", 1, "");
+        broker.send("T", 0, 12, 300_000);
+        broker.awaitArchived("T");
+        broker.close();
+        for (String name : broker.files()) {
+            Files.delete(archive.resolve(name));
+        }
+
+        start();
+        broker.awaitProblem("lacks 12 messages");
+        disk.isFull = true;
+
+        until(
+                () ->
+                        String.valueOf(broker.fixture.send("Other", 0).remark())
+                                .contains("wait for the archive"));
+        assertEquals(0, broker.logStart());
     }
 
     @Test

@@ -38,6 +38,13 @@ final class TroubledArchives implements Check {
                             .text("topics", expired)
                             .command("archiveStatus", "-b", address));
         }
+        long rescued = status.number("apogee.archiveRescuedMessages").orElse(0.0).longValue();
+        if (rescued > 0) {
+            findings.add(
+                    Finding.of(Kind.ARCHIVE_FAILS, Severity.WARNING, broker.about())
+                            .variant("vanished")
+                            .count("messages", rescued));
+        }
         long skipped = status.number("apogee.archiveSkippedMessages").orElse(0.0).longValue();
         if (skipped > 0) {
             findings.add(

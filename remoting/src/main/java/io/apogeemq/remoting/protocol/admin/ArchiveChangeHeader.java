@@ -17,7 +17,7 @@ public record ArchiveChangeHeader(String action, String folder) implements Comma
     /** Delete the foreign objects of a folder. */
     public static final String REMOVE = "remove";
 
-    /** Go on without the objects of a folder. They are not deleted. */
+    /** Go on without the missing objects of a folder. Nothing is deleted. */
     public static final String FORGET = "forget";
 
     /** Let a restored store write and delete objects. */
