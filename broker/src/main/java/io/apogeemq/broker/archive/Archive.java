@@ -132,7 +132,12 @@ final class Archive {
         return place.isEmpty() && !chains.isUnused()
                 ? List.of(
                         "topics are archived, but archiveLocation is not set: their old messages can't be read, and log files are kept")
-                : Stream.concat(problems.all().stream(), losses.all().stream()).toList();
+                : Stream.of(
+                                objects.silence().stream(),
+                                problems.all().stream(),
+                                losses.all().stream())
+                        .flatMap(it -> it)
+                        .toList();
     }
 
     void forget(String folder) {

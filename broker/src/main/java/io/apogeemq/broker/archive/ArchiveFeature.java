@@ -63,7 +63,7 @@ public final class ArchiveFeature {
         ArchiveLocation location = ArchiveKeys.location(host.live().values());
         String prefix =
                 ObjectName.prefixOf(host.identity().clusterName(), host.identity().brokerName());
-        var objects = new DetachedStore(location);
+        var objects = new DetachedStore(location, host.clock());
         var takeovers = new Takeovers(objects, prefix, lastSwitch, host.clock());
         archive = new Archive(location.place(), prefix, chains, objects, takeovers);
         unarchived = new Unarchived(host, core.topics().configs(), archive);

@@ -1,10 +1,14 @@
 package io.apogeemq.broker.archive;
 
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.store.archive.ArchiveLocation;
 import io.apogeemq.store.archive.ObjectStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,6 +31,8 @@ final class DetachedStore implements ObjectStore {
     /** Enough for a local write to end, so that a stop rarely leaves an unfinished file. */
     private static final long CLOSE_MILLIS = 200;
 
+    private static final Duration MAX_SILENCE = Duration.ofSeconds(10);
+
     private interface Call<T> {
         T on(ObjectStore store) throws IOException;
     }
@@ -36,7 +42,10 @@ final class DetachedStore implements ObjectStore {
     }
 
     private final ArchiveLocation location;
+    private final Clock clock;
     private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
+    private final Map<Thread, Long> askedNanos = new ConcurrentHashMap<>(); // without uploads
+    private volatile long answeredNanos;
     private final LongAdder bytesRead = new LongAdder();
     private final ExecutorService threads =
             Executors.newCachedThreadPool(
@@ -48,8 +57,23 @@ final class DetachedStore implements ObjectStore {
     private final Object openLock = new Object();
     private volatile ObjectStore opened; // null until the first call; written under openLock
 
-    DetachedStore(ArchiveLocation location) {
+    DetachedStore(ArchiveLocation location, Clock clock) {
         this.location = location;
+        this.clock = clock;
+        this.answeredNanos = clock.nanoTime();
+    }
+
+    /** The problem, if a call waits and the archive answers none. The call itself fails much later, or never. */
+    Optional<String> silence() {
+        long since = clock.nanoTime() - MAX_SILENCE.toNanos();
+        boolean isSilent =
+                answeredNanos - since < 0
+                        && askedNanos.values().stream().anyMatch(it -> it - since < 0);
+        return isSilent
+                ? Optional.of(
+                        "the archive '%s' has not answered for %d seconds: check its server or mount, and archiveEndpoint"
+                                .formatted(location.place(), MAX_SILENCE.toSeconds()))
+                : Optional.empty();
     }
 
     long bytesRead() {
@@ -58,7 +82,11 @@ final class DetachedStore implements ObjectStore {
 
     @Override
     public void put(String name, List<byte[]> parts) throws IOException {
-        run(store -> store.put(name, parts));
+        run(
+                store -> {
+                    askedNanos.remove(Thread.currentThread()); // a large upload takes its time
+                    store.put(name, parts);
+                });
     }
 
     @Override
@@ -70,7 +98,7 @@ final class DetachedStore implements ObjectStore {
 
     @Override
     public void list(String prefix, Consumer<Listed> each) throws IOException {
-        run(store -> store.list(prefix, each));
+        run(store -> store.list(prefix, each.andThen(it -> answeredNanos = clock.nanoTime())));
     }
 
     @Override
@@ -81,6 +109,11 @@ final class DetachedStore implements ObjectStore {
     @Override
     public void check() throws IOException {
         run(ObjectStore::check);
+    }
+
+    @Override
+    public void checkWritable(String name) throws IOException {
+        run(store -> store.checkWritable(name));
     }
 
     private void run(Action action) throws IOException {
@@ -115,10 +148,16 @@ final class DetachedStore implements ObjectStore {
 
     private <T> void complete(CompletableFuture<T> result, Call<T> call) {
         try {
-            result.complete(call.on(opened()));
+            ObjectStore store = opened();
+            askedNanos.put(Thread.currentThread(), clock.nanoTime());
+            T value = call.on(store);
+            answeredNanos = clock.nanoTime();
+            result.complete(value);
         } catch (
                 Throwable e) { // also a missing class of the SDK: the caller must not wait for ever
             result.completeExceptionally(e);
+        } finally {
+            askedNanos.remove(Thread.currentThread());
         }
     }
 

@@ -42,6 +42,11 @@ final class Takeovers {
         return name.startsWith(folder);
     }
 
+    /** A name for trial uploads. Among the markers, no release takes it for a foreign object. */
+    String probeName() {
+        return folder + "probe";
+    }
+
     /** Enough before an upload: nothing is overwritten, and a term that began before the switch is the older one. */
     void requireNoneLately() throws IOException {
         if (clock.nanoTime() - trustedUntilNanos >= 0) {

@@ -18,8 +18,9 @@ import java.util.stream.Collectors;
 final class Upkeep {
 
     private static final String ACCESS = "access";
+    private static final String WRITABLE = "writable";
     private static final String CHAIN = "chain ";
-    private static final long CHECK_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long CHECK_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long SURVEY_NANOS = Duration.ofHours(1).toNanos();
     private static final long BUSY_PAUSE_NANOS = Duration.ofMillis(200).toNanos();
     private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
@@ -34,6 +35,7 @@ final class Upkeep {
     private final ForeignObjects foreign;
     private final MissingObjects missing;
     private long nextCheckNanos;
+    private long nextProbeNanos;
     private volatile long nextSurveyNanos;
 
     Upkeep(
@@ -49,6 +51,7 @@ final class Upkeep {
         this.foreign = foreign;
         this.missing = missing;
         this.nextCheckNanos = host.clock().nanoTime();
+        this.nextProbeNanos = nextCheckNanos;
         this.nextSurveyNanos = nextCheckNanos;
     }
 
@@ -96,6 +99,7 @@ final class Upkeep {
         }
         if (!archive.chains.isRestored()) {
             archive.takeovers.requireNoneLately();
+            probe(now);
         }
         List<Chain> chains = archive.chains.all();
         archive.problems.retain(
@@ -106,6 +110,21 @@ final class Upkeep {
             nextSurveyNanos = now + SURVEY_NANOS;
         }
         return !archive.chains.isRestored() && expiry.deleteDue();
+    }
+
+    /** Its failure stops no deletion, which a full archive needs. A bucket may keep each version, so it is rare. */
+    private void probe(long now) {
+        if (now - nextProbeNanos < 0) {
+            return;
+        }
+        try {
+            archive.objects.checkWritable(archive.takeovers.probeName());
+            archive.problems.clear(WRITABLE);
+            nextProbeNanos = now + SURVEY_NANOS;
+        } catch (IOException e) {
+            archive.problems.set(WRITABLE, Problems.describe(e));
+            nextProbeNanos = now + CHECK_NANOS;
+        }
     }
 
     private boolean isSettled() {

@@ -37,6 +37,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 final class Bucket implements ObjectStore {
 
     private static final int RANGE_NOT_SATISFIABLE = 416;
+    private static final int MAX_MESSAGE_CHARS = 400;
 
     /** The CRC is tried again after so many uploads with MD5: its failure may have had another cause. */
     private static final int UPLOADS_BETWEEN_TRIES = 100;
@@ -205,10 +206,21 @@ final class Bucket implements ObjectStore {
         } catch (AwsServiceException e) {
             String code = e.awsErrorDetails() == null ? null : e.awsErrorDetails().errorCode();
             String answer = code == null ? "status " + e.statusCode() : code;
-            throw new IOException(failure + "the server answers " + answer + advice(answer, e), e);
+            throw new IOException(
+                    failure + "the server answers " + answer + messageOf(e) + advice(answer, e), e);
         } catch (SdkException | UncheckedIOException e) {
             throw new IOException(failure + e.getMessage(), e);
         }
+    }
+
+    /** The server's own words, on one line. */
+    private static String messageOf(AwsServiceException e) {
+        String message = e.awsErrorDetails() == null ? null : e.awsErrorDetails().errorMessage();
+        if (message == null || message.isBlank()) {
+            return "";
+        }
+        String line = message.replaceAll("\\p{Cntrl}+", " ").strip();
+        return " ('" + line.substring(0, Math.min(line.length(), MAX_MESSAGE_CHARS)) + "')";
     }
 
     private static String advice(String code, AwsServiceException e) {
@@ -224,6 +236,9 @@ final class Bucket implements ObjectStore {
                     "AuthorizationHeaderMalformed",
                     "IllegalLocationConstraintException" ->
                     "; set archiveRegion to the bucket's region";
+            // Aliyun OSS and Tencent COS
+            case "SecondLevelDomainForbidden", "PathStyleDomainForbidden" ->
+                    "; set archivePathStyle=false";
             case "RequestTimeTooSkewed" -> "; correct this machine's clock";
             case "InvalidObjectState" ->
                     "; move the objects to a storage class that can be read at once";

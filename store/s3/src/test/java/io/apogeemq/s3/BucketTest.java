@@ -139,6 +139,16 @@ class BucketTest {
         assertTrue(failure.getMessage().contains("InvalidDigest"), failure.getMessage());
     }
 
+    @Test
+    void aKeyThatMayNotWriteFailsTheCheck() {
+        thenError(403, "AccessDenied");
+        thenError(403, "AccessDenied");
+
+        IOException failure = assertThrows(IOException.class, () -> bucket.checkWritable("probe"));
+
+        assertTrue(failure.getMessage().contains("can't be written"), failure.getMessage());
+    }
+
     private void thenCrc(String crc) {
         script.add(
                 exchange -> {
@@ -206,6 +216,8 @@ class BucketTest {
         "403, InvalidAccessKeyId, correct the broker's AWS credentials",
         "403, AccessDenied, s3:ListBucket",
         "400, ExpiredToken, new AWS credentials",
+        "403, SecondLevelDomainForbidden, archivePathStyle=false",
+        "403, PathStyleDomainForbidden, archivePathStyle=false",
         "301, PermanentRedirect, archiveRegion"
     })
     void saysWhatToCorrect(int status, String code, String advice) {
@@ -216,7 +228,10 @@ class BucketTest {
         assertEquals(IOException.class, failure.getClass());
         assertTrue(
                 failure.getMessage()
-                        .contains("'s3://bucket/mq' can't be read: the server answers " + code),
+                        .contains(
+                                "'s3://bucket/mq' can't be read: the server answers "
+                                        + code
+                                        + " ('no')"),
                 failure.getMessage());
         assertTrue(failure.getMessage().contains(advice), failure.getMessage());
         assertFalse(failure.getMessage().contains(SECRET));

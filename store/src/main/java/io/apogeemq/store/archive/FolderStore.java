@@ -126,6 +126,23 @@ public final class FolderStore implements ObjectStore {
         }
     }
 
+    @Override
+    public void checkWritable(String name) throws IOException {
+        check();
+        Path folder = pathOf(name).getParent();
+        while (!Files.exists(folder)) {
+            folder = folder.getParent();
+        }
+        if (!Files.isDirectory(folder) || !Files.isWritable(folder)) {
+            throw new IOException(
+                    "the archive '"
+                            + root
+                            + "' can't be written: make '"
+                            + folder
+                            + "' a folder that the broker's user may write");
+        }
+    }
+
     private Path pathOf(String name) throws IOException {
         Path path = root.resolve(name).normalize();
         if (!path.startsWith(root)) {

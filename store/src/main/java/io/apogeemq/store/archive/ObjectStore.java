@@ -48,6 +48,12 @@ public interface ObjectStore extends AutoCloseable {
     /** Fails unless the place exists and may be listed. */
     void check() throws IOException;
 
+    /** Fails unless objects may be written and deleted. It may do both with an object of this name. */
+    default void checkWritable(String name) throws IOException {
+        put(name, List.of(new byte[] {'\n'}));
+        delete(name);
+    }
+
     @Override
     default void close() {}
 }
