@@ -174,6 +174,11 @@ final class ArchiveAdmin {
                                 () ->
                                         RequestRefused.invalid(
                                                 "folder '" + folder + "' has no objects"));
+        var later = new LaterMessages(core, archive, found);
+        if (later.restoredTopic().isPresent()) {
+            later.copy();
+            return;
+        }
         Chain chain = found.chain();
         journal.change(
                 () -> {
@@ -196,7 +201,8 @@ final class ArchiveAdmin {
             throw RequestRefused.invalid(
                     "topic '"
                             + chain.topic()
-                            + "' exists on this broker, and an adoption creates it: delete it first");
+                            + "' exists on this broker, and an adoption creates it: delete it first, which also erases its offsets and timers."
+                            + " Only a restored store adopts into its topics, before its release");
         }
     }
 

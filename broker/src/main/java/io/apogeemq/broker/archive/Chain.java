@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * @param retentionMillis the topic's attribute, or 0. It is kept here because a lost {@code topics.json} must delete no object
  * @param deletedMillis when the topic was deleted; 0 while it exists
  * @param forgotten missing objects that an operator has given up
+ * @param copiedBelow in a restored store, how far {@link LaterMessages} has got in each queue; usually empty
  */
 public record Chain(
         String topic,
@@ -30,10 +31,12 @@ public record Chain(
         Objects objects,
         Offsets offsets,
         Deletions deletions,
-        List<Range> forgotten)
+        List<Range> forgotten,
+        List<Long> copiedBelow)
         implements JsonBody {
 
     public Chain {
+        copiedBelow = List.copyOf(copiedBelow);
         deletions =
                 deletions.within(
                         objects.deletedBelow, deletedMillis != 0 ? objects.end : objects.first);
@@ -44,7 +47,16 @@ public record Chain(
     }
 
     Chain(String topic, String folder, long retentionMillis, Objects objects, Offsets offsets) {
-        this(topic, folder, retentionMillis, 0, objects, offsets, Deletions.NONE, List.of());
+        this(
+                topic,
+                folder,
+                retentionMillis,
+                0,
+                objects,
+                offsets,
+                Deletions.NONE,
+                List.of(),
+                List.of());
     }
 
     /** A master wrote the objects from this number on, up to those of the next term. */
@@ -177,12 +189,28 @@ public record Chain(
 
     Chain withRetention(long millis) {
         return new Chain(
-                topic, folder, millis, deletedMillis, objects, offsets, deletions, forgotten);
+                topic,
+                folder,
+                millis,
+                deletedMillis,
+                objects,
+                offsets,
+                deletions,
+                forgotten,
+                copiedBelow);
     }
 
     Chain deletedAt(long millis) {
         return new Chain(
-                topic, folder, retentionMillis, millis, objects, offsets, deletions, forgotten);
+                topic,
+                folder,
+                retentionMillis,
+                millis,
+                objects,
+                offsets,
+                deletions,
+                forgotten,
+                copiedBelow);
     }
 
     /** With the next object. */
@@ -278,7 +306,28 @@ public record Chain(
     Chain forgetting(Range missing) {
         List<Range> all = Stream.concat(forgotten.stream(), Stream.of(missing)).distinct().toList();
         return new Chain(
-                topic, folder, retentionMillis, deletedMillis, objects, offsets, deletions, all);
+                topic,
+                folder,
+                retentionMillis,
+                deletedMillis,
+                objects,
+                offsets,
+                deletions,
+                all,
+                copiedBelow);
+    }
+
+    Chain withCopiedBelow(List<Long> copied) {
+        return new Chain(
+                topic,
+                folder,
+                retentionMillis,
+                deletedMillis,
+                objects,
+                offsets,
+                deletions,
+                forgotten,
+                copied);
     }
 
     Chain allExpired() {
@@ -308,7 +357,8 @@ public record Chain(
                 newObjects,
                 newOffsets,
                 deletions,
-                forgotten);
+                forgotten,
+                copiedBelow);
     }
 
     Chain with(Deletions changed) {
@@ -320,7 +370,8 @@ public record Chain(
                 objects,
                 offsets,
                 changed,
-                forgotten);
+                forgotten,
+                copiedBelow);
     }
 
     static Chain read(JsonObject in) {
@@ -347,7 +398,8 @@ public record Chain(
                         in.requireLong("lastStoreTimestamp")),
                 Deletions.read(in.objectOrEmpty("deletions"), in.requireLong("lastStoreTimestamp")),
                 in.arrayOrEmpty("forgotten")
-                        .toObjects(it -> new Range(it.requireLong("from"), it.requireLong("end"))));
+                        .toObjects(it -> new Range(it.requireLong("from"), it.requireLong("end"))),
+                in.arrayOrEmpty("copiedBelow").toList(JsonValue::asLong));
     }
 
     @Override
@@ -368,6 +420,7 @@ public record Chain(
                 .member("lastStoreTimestamp", lastStoreTimestamp())
                 .member("deletions", deletions)
                 .objects("forgotten", forgotten)
+                .integers("copiedBelow", copiedBelow)
                 .endObject();
     }
 }

@@ -104,7 +104,10 @@ public final class ChainTable implements StateTable, TopicDependent {
     List<StateEntry> entriesForRelease() {
         List<StateEntry> entries = new ArrayList<>();
         if (isRestored) {
-            all().forEach(it -> entries.add(entry(it.with(it.deletions().restarted()))));
+            for (Chain chain : all()) {
+                Chain released = chain.with(chain.deletions().restarted());
+                entries.add(entry(released.withCopiedBelow(List.of())));
+            }
             entries.add(removal(RESTORED));
         }
         return entries;

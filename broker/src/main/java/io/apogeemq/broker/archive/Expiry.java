@@ -170,7 +170,9 @@ final class Expiry {
     }
 
     private void dropIfUnused(Chain chain) {
-        if (chain.isDeleted() || !unarchived.topics().containsKey(chain.topic())) {
+        if (chain.isDeleted()
+                || (chain.copiedBelow().isEmpty()
+                        && !unarchived.topics().containsKey(chain.topic()))) {
             journal.change(
                     () ->
                             archive.chains.inFolder(chain.folder()).filter(chain::equals).stream()

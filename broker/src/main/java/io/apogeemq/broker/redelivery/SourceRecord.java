@@ -129,7 +129,7 @@ public final class SourceRecord {
                 start + RecordLayout.preparedTransactionOffset(bornHostBytes, storeHostBytes));
     }
 
-    int flag() {
+    public int flag() {
         return log.getInt(start + RecordLayout.FLAG);
     }
 
@@ -141,7 +141,7 @@ public final class SourceRecord {
         return log.getLong(start + RecordLayout.BORN_TIMESTAMP);
     }
 
-    HostAddress bornHost() {
+    public HostAddress bornHost() {
         int at = start + RecordLayout.BORN_HOST;
         int addressBytes = bornHostBytes - Integer.BYTES;
         return HostAddress.of(bytes(at, addressBytes), log.getInt(at + addressBytes));

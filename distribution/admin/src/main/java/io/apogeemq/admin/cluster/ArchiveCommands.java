@@ -39,7 +39,7 @@ public final class ArchiveCommands {
     public static Command adopt() {
         return ofMaster(
                         "archiveAdopt",
-                        "create a topic from its objects in the archive, as after the loss of a store")
+                        "bring a topic's archived messages back, after a restore or the loss of a store")
                 .with(
                         OptionTexts.oneOf(
                                 OptionTexts.value("f", "folder", "as archiveStatus prints it"),
@@ -133,13 +133,13 @@ public final class ArchiveCommands {
         }
     }
 
-    /** Leftovers in the folder of a topic that the broker has are nothing to adopt. */
+    /** Leftovers in the folder of a topic that the broker has are nothing to adopt, unless it was restored. */
     private static List<List<String>> foldersByTopic(ArchiveStatus status) {
         List<String> own = status.topics().stream().map(ArchiveStatus.Topic::folder).toList();
         return List.copyOf(
                 status.foreign().stream()
                         .map(ArchiveStatus.Foreign::folder)
-                        .filter(folder -> !own.contains(folder))
+                        .filter(folder -> status.restored() || !own.contains(folder))
                         .collect(
                                 Collectors.groupingBy(
                                         folder -> folder.substring(0, folder.lastIndexOf('/') + 1),

@@ -10,6 +10,8 @@ import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.admin.store.MqStore;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.message.Message;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
 import java.io.ByteArrayOutputStream;
@@ -28,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The archive through a failover, a restore and the loss of a store, with the commands of docs/operating/archive.md. */
 class ArchivingClusterTest {
@@ -142,10 +146,7 @@ class ArchivingClusterTest {
         awaitArchived(a);
         group.stop("a");
         List<Path> before = objects();
-        String[] restore = {
-            "restore", directory + "/b/data/store", "--from", directory + "/backups/group"
-        };
-        assertEquals(0, MqStore.run(restore, System.out, System.err));
+        restore();
 
         BrokerServer b = lead("b");
         send(5);
@@ -187,6 +188,67 @@ class ArchivingClusterTest {
             Files.write(object, new byte[99]);
         }
         assertEquals(sent.subList(10, 20), dump(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SimpleCQ", "BatchCQ"})
+    void aRestoredTopicAdoptsLaterMessagesAndKeepsItsOffsetsAndTimers(String type)
+            throws InterruptedException {
+        BrokerServer a = lead("a");
+        group.admin(
+                "updateTopic",
+                "-c",
+                "Cluster",
+                "-t",
+                "Orders",
+                "-r",
+                "2",
+                "-w",
+                "2",
+                "-a",
+                "+queue.type=" + type);
+        createTopicAndArchive(a);
+        assertEquals(sent, traffic.consumeAndCommit("G", 10));
+        group.admin(
+                "updateBrokerConfig", "-b", a.address(), "-k", "archiveMaxDelay", "-v", "3600000");
+        send(5); // in the backup, and in a later object
+        try (Producer producer = traffic.producer()) {
+            producer.send(
+                    Message.builder("Orders")
+                            .body("timer")
+                            .deliverAfter(Duration.ofHours(1))
+                            .build());
+            group.admin("backup", "-c", "Cluster", "-d", directory + "/backups");
+            List<Message> batch = List.of(Traffic.message(15), Traffic.message(16));
+            producer.send(batch);
+            batch.forEach(it -> sent.add(new String(it.body(), UTF_8)));
+        }
+        group.admin("updateTopic", "-c", "Cluster", "-t", "Orders", "-r", "3", "-w", "3");
+        send(9);
+        group.admin("updateBrokerConfig", "-b", a.address(), "-k", "archiveMaxDelay", "-v", "0");
+        awaitArchived(a);
+        group.stop("a");
+        restore();
+        BrokerServer b = lead("b");
+        send(4); // at offsets that the original has used
+
+        group.admin("archiveAdopt", "-b", b.address(), "--all");
+        group.stop("b");
+        b = lead("b");
+        group.admin("archiveAdopt", "-b", b.address(), "--all");
+        group.admin("archiveRelease", "-b", b.address());
+
+        awaitArchived(b);
+        assertEquals(sent, dump(0));
+        assertEquals(sent.subList(10, 30), traffic.consumeAndCommit("G", 20));
+        assertTrue(group.admin("timerList", "-b", b.address()).contains("Orders"));
+    }
+
+    private void restore() {
+        String[] words = {
+            "restore", directory + "/b/data/store", "--from", directory + "/backups/group"
+        };
+        assertEquals(0, MqStore.run(words, System.out, System.err));
     }
 
     private BrokerServer lead(String folder) {

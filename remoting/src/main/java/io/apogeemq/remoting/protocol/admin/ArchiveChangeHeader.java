@@ -11,7 +11,7 @@ import io.apogeemq.remoting.command.HeaderWriter;
  */
 public record ArchiveChangeHeader(String action, String folder) implements CommandHeader {
 
-    /** Create the topic of a folder, with its archived messages. */
+    /** Create the topic of a folder, with its archived messages. A restored topic gets those that it lacks. */
     public static final String ADOPT = "adopt";
 
     /** Delete the foreign objects of a folder. */
