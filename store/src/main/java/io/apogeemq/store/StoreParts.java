@@ -26,6 +26,7 @@ import io.apogeemq.store.repair.Repairer;
 import io.apogeemq.store.repair.SkippedRecords;
 import io.apogeemq.store.replica.ConfirmedFile;
 import io.apogeemq.store.replica.ReplicaLog;
+import io.apogeemq.store.retention.ClockGrace;
 import io.apogeemq.store.retention.DeadLetterRetention;
 import io.apogeemq.store.retention.DiskSpaceGuard;
 import io.apogeemq.store.retention.LogHolds;
@@ -228,6 +229,7 @@ final class StoreParts {
                         new LogHolds(commitLog::appendedOffset, pipeline::safeBelow, clock),
                         new DeadLetterRetention(opened.queues(), reader),
                         new TopicRetention(opened.queues(), opened.lightQueues(), reader),
+                        new ClockGrace(files, layout.clockGraceFile(), clock, newestAtOpen),
                         deletions::forgetDeletedTopics,
                         config.retention(),
                         clock,

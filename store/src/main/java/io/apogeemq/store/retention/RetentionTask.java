@@ -58,6 +58,7 @@ public final class RetentionTask implements AutoCloseable {
     private final LogHolds holds;
     private final DeadLetterRetention deadLetters;
     private final TopicRetention topics;
+    private final ClockGrace grace;
     private final LogThrottle heldWarnings;
     private final Runnable forgetDeletedTopics;
     private final Clock clock;
@@ -101,6 +102,7 @@ public final class RetentionTask implements AutoCloseable {
             LogHolds holds,
             DeadLetterRetention deadLetters,
             TopicRetention topics,
+            ClockGrace grace,
             Runnable forgetDeletedTopics,
             RetentionConfig config,
             Clock clock,
@@ -113,6 +115,7 @@ public final class RetentionTask implements AutoCloseable {
         this.holds = holds;
         this.deadLetters = deadLetters;
         this.topics = topics;
+        this.grace = grace;
         this.heldWarnings = new LogThrottle(Duration.ofMinutes(10), clock);
         this.forgetDeletedTopics = forgetDeletedTopics;
         this.config = config;
@@ -328,15 +331,22 @@ public final class RetentionTask implements AutoCloseable {
         long promised = stillMapped.stream().mapToLong(MappedFile::fileBytes).sum();
         boolean isOneDisk = logDisk.isSameDiskAs(rootDisk);
         long millis = clock.millis();
+        long trustedMillis = grace.trustedMillis();
+        DiskUsage logAfter = logDisk.withFreed(promised);
+        DiskUsage rootAfter = isOneDisk ? rootDisk.withFreed(promised) : rootDisk;
+        boolean isRequested = requestedFiles.get() > 0;
+        boolean needsRoom =
+                guard.isRefusing()
+                        || Math.max(logAfter.usedRatio(), rootAfter.usedRatio()) > now.cleanRatio();
         RetentionPlan.Situation situation =
                 new RetentionPlan.Situation(
-                        millis,
+                        isRequested || needsRoom ? millis : trustedMillis,
                         Instant.ofEpochMilli(millis).atZone(zone).getHour(),
-                        logDisk.withFreed(promised),
-                        isOneDisk ? rootDisk.withFreed(promised) : rootDisk,
+                        logAfter,
+                        rootAfter,
                         notNeededBelow.getAsLong(),
                         replicasFrom.getAsLong(),
-                        requestedFiles.get() > 0);
+                        isRequested);
         List<RetentionPlan.LogFile> oldest = oldestFiles(now, situation.notNeededBelow());
         long followed = masterLogStart;
         List<RetentionPlan.Removal> due =

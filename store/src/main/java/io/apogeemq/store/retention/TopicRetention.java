@@ -29,11 +29,15 @@ public final class TopicRetention {
         long heldFrom(String topic, int queueId);
     }
 
+    /** Two threads read the clock, so their times may arrive slightly out of order. */
+    private static final long SET_BACK_MILLIS = 1000;
+
     private final ConsumeQueueTable queues;
     private final LightQueueTable lightQueues;
     private final MessageReader reader;
     private volatile Rules rules; // null until they are given
     private Map<String, Duration> applied = Map.of(); // guarded by this
+    private long appliedMillis; // guarded by this
 
     public TopicRetention(
             ConsumeQueueTable queues, LightQueueTable lightQueues, MessageReader reader) {
@@ -57,11 +61,11 @@ public final class TopicRetention {
         }
         List<ConsumeQueue> limited = new ArrayList<>();
         applied.keySet().stream()
-                .filter(topic -> isLengthened(topic, wanted))
+                .filter(topic -> isLengthened(topic, wanted, nowMillis))
                 .forEach(lightQueues::unexpire);
         queues.forEach(
                 queue -> {
-                    if (isLengthened(queue.topic(), wanted)) {
+                    if (isLengthened(queue.topic(), wanted, nowMillis)) {
                         queue.expireBelow(0);
                     }
                     if (wanted.containsKey(queue.topic())) {
@@ -69,15 +73,17 @@ public final class TopicRetention {
                     }
                 });
         applied = wanted;
+        appliedMillis = nowMillis;
         for (ConsumeQueue queue : limited) {
             expire(queue, nowMillis - wanted.get(queue.topic()).toMillis());
         }
     }
 
-    private boolean isLengthened(String topic, Map<String, Duration> wanted) {
+    private boolean isLengthened(String topic, Map<String, Duration> wanted, long nowMillis) {
         Duration before = applied.get(topic);
         Duration now = wanted.get(topic);
-        return before != null && (now == null || now.compareTo(before) > 0);
+        boolean isSetBack = nowMillis < appliedMillis - SET_BACK_MILLIS;
+        return before != null && (isSetBack || now == null || now.compareTo(before) > 0);
     }
 
     private void expire(ConsumeQueue queue, long beforeMillis) {
