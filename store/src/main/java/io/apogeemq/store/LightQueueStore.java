@@ -10,10 +10,12 @@ import io.apogeemq.store.commitlog.LogAppends;
 import io.apogeemq.store.light.LightQueueState;
 import io.apogeemq.store.light.LightQueueTable;
 import io.apogeemq.store.light.LightQueueView;
+import io.apogeemq.store.time.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The part of the store that fills, lists and deletes light queues. Their messages are read through
@@ -29,11 +31,17 @@ public final class LightQueueStore {
     private final LightQueueTable table;
     private final LogAppends appends;
     private final LogPipeline pipeline;
+    private final Supplier<Timeline> timeline;
 
-    LightQueueStore(LightQueueTable table, LogAppends appends, LogPipeline pipeline) {
+    LightQueueStore(
+            LightQueueTable table,
+            LogAppends appends,
+            LogPipeline pipeline,
+            Supplier<Timeline> timeline) {
         this.table = table;
         this.appends = appends;
         this.pipeline = pipeline;
+        this.timeline = timeline;
     }
 
     /** As {@link MessageAppends#stage}; the message also gets the next offset of each light queue. */
@@ -80,7 +88,7 @@ public final class LightQueueStore {
 
     /** Queues of a parent topic whose last message is older than a time, the longest idle first. */
     public List<LightQueueState> idle(String parent, long sentBeforeMillis, int limit) {
-        return table.directory().idle(parent, sentBeforeMillis, limit);
+        return table.directory().idle(parent, sentBeforeMillis, limit, timeline.get());
     }
 
     /**

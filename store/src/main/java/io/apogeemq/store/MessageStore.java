@@ -38,6 +38,7 @@ import io.apogeemq.store.repair.Repairer;
 import io.apogeemq.store.replica.NextOffset;
 import io.apogeemq.store.replica.ReplicaLog;
 import io.apogeemq.store.retention.RetentionTask;
+import io.apogeemq.store.time.Timeline;
 import io.apogeemq.store.timer.ClosedTimers;
 import io.apogeemq.store.timer.TimerConfig;
 import io.apogeemq.store.timer.TimerStore;
@@ -367,6 +368,26 @@ public final class MessageStore
         return parts.commitLog.appends().now();
     }
 
+    /** How long ago a record was stored, also if the clock was set back since. In doubt it is less. */
+    public long ageMillis(long physicalOffset, long storeTimestamp) {
+        return parts.opened.timeSteps().ageMillis(physicalOffset, storeTimestamp, now());
+    }
+
+    /** Whether a record's store time can't be compared with later ones, or with {@link #now}. */
+    public boolean hasClockSteppedSince(long physicalOffset) {
+        return parts.opened.timeSteps().upTo(now()).hasStepAfter(physicalOffset);
+    }
+
+    /** The times by which {@link #offsetByTime} goes. */
+    public Timeline timeline() {
+        return parts.reader.timeline();
+    }
+
+    /** The highest store time in the log, 0 if it is empty. */
+    public long highestStoreTimestamp() {
+        return parts.opened.timeSteps().highestMillis();
+    }
+
     /**
      * Opens the timer wheel and the timer log of this store, which the caller closes. The log must
      * be flushed: call it before the store accepts messages.
@@ -380,7 +401,7 @@ public final class MessageStore
                 config,
                 parts.clock,
                 parts.pipeline.flushed.value(),
-                now(),
+                Math.max(now(), highestStoreTimestamp()),
                 maxOffset(topic, 0),
                 parts.queueReads::queueOffsetAt);
     }

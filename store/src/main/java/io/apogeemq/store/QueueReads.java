@@ -18,6 +18,7 @@ import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import io.apogeemq.store.read.TagMatches;
 import io.apogeemq.store.read.TimeBoundary;
+import io.apogeemq.store.time.Timeline;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -143,17 +144,19 @@ final class QueueReads {
     }
 
     long offsetByTime(String topic, int queueId, long timestamp, TimeBoundary boundary) {
+        Timeline times = reader.timeline();
         LightQueueView light = lightOrNull(topic, queueId);
         if (light != null) {
             return boundary == TimeBoundary.LOWER
-                    ? light.firstSince(timestamp)
+                    ? light.firstSince(timestamp, times)
                     : Math.max(
                             light.minOffset(),
-                            light.firstSince(Math.min(timestamp, Long.MAX_VALUE - 1) + 1) - 1);
+                            light.firstSince(Math.min(timestamp, Long.MAX_VALUE - 1) + 1, times)
+                                    - 1);
         }
         Optional<ConsumeQueue> queue = withEntries(topic, queueId);
         if (queue.isPresent()) {
-            return reader.offsetByTime(queue.get(), timestamp, boundary);
+            return reader.offsetByTime(queue.get(), timestamp, boundary, times);
         }
         long end = endWithoutEntries(topic, queueId);
         return end > 0 ? end : NONE;

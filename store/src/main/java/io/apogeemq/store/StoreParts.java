@@ -7,7 +7,6 @@ import io.apogeemq.store.append.WriteGate;
 import io.apogeemq.store.checkpoint.CheckpointThread;
 import io.apogeemq.store.commitlog.CommitLog;
 import io.apogeemq.store.commitlog.CommitLogConfig;
-import io.apogeemq.store.commitlog.LastRecord;
 import io.apogeemq.store.commitlog.LogStart;
 import io.apogeemq.store.dispatch.ArrivalListener;
 import io.apogeemq.store.dispatch.DerivedStore;
@@ -150,7 +149,7 @@ final class StoreParts {
         this.clock = clock;
         this.lock = lock;
         this.opened = opened;
-        this.newestAtOpen = newestAtOpen(opened);
+        this.newestAtOpen = opened.timeSteps().newestMillis();
         this.commitLog =
                 new CommitLog(
                         new CommitLogConfig(
@@ -199,6 +198,7 @@ final class StoreParts {
                         opened.queues(),
                         pipeline.visibility,
                         new ColdRead(config.hotBytes()),
+                        opened.timeSteps(),
                         opened.end(),
                         opened.checkpoint()::checksumsFrom,
                         clock);
@@ -210,7 +210,9 @@ final class StoreParts {
                         opened.deletedTopics(),
                         reader,
                         this::pauseForRepair);
-        this.lightQueues = new LightQueueStore(opened.lightQueues(), commitLog.appends(), pipeline);
+        this.lightQueues =
+                new LightQueueStore(
+                        opened.lightQueues(), commitLog.appends(), pipeline, reader::timeline);
         this.wholeQueues = new WholeQueues(queueReads, opened.queues());
         this.deletions =
                 new TopicDeletions(
@@ -229,6 +231,7 @@ final class StoreParts {
                         new LogHolds(commitLog::appendedOffset, pipeline::safeBelow, clock),
                         new DeadLetterRetention(opened.queues(), reader),
                         new TopicRetention(opened.queues(), opened.lightQueues(), reader),
+                        opened.timeSteps(),
                         new ClockGrace(files, layout.clockGraceFile(), clock, newestAtOpen),
                         deletions::forgetDeletedTopics,
                         config.retention(),
@@ -291,18 +294,6 @@ final class StoreParts {
         repairs.pause();
     }
 
-    /** Store time of the newest message, 0 if there is none. */
-    private static long newestAtOpen(StoreOpener.Opened opened) {
-        return opened.segments()
-                .find(opened.end() - 1)
-                .map(
-                        file -> {
-                            int end = (int) (opened.end() - file.firstOffset());
-                            return new LastRecord().storeTimestamp(file, end, 0);
-                        })
-                .orElse(0L);
-    }
-
     private static List<DerivedStore> derived(StoreOpener.Opened opened) {
         List<DerivedStore> all = new ArrayList<>(opened.others());
         all.add(opened.queues());
@@ -332,7 +323,8 @@ final class StoreParts {
     }
 
     private long newestStoreTimestamp() {
-        return Math.max(pipeline.dispatchThread.lastStoreTimestamp(), newestAtOpen);
+        long dispatched = pipeline.dispatchThread.lastStoreTimestamp();
+        return dispatched > 0 ? dispatched : newestAtOpen;
     }
 
     AppendedRecords appendedRecords() {
@@ -398,6 +390,7 @@ final class StoreParts {
                             && pipeline.flushed.value() == commitLog.writtenOffset()
                             && pipeline.dispatched.value() == commitLog.writtenOffset();
             if (complete) {
+                opened.timeSteps().finish(pipeline.dispatched.value()); // before the checkpoint
                 checkpointThread.finish();
                 boolean isInFiles = !opened.queues().hasForceFailed();
                 registryWriter.recordAll(

@@ -19,6 +19,9 @@ import java.util.Optional;
  * <p>Threads: any.
  */
 public final class CommitLog {
+    /** A clock that is set back by no more than this makes no step in the store times. */
+    public static final long SMOOTHED_MILLIS = 60_000;
+
     private final CommitLogConfig config;
     private final MappedFileQueue files;
     private final LogEnd end;
@@ -33,8 +36,7 @@ public final class CommitLog {
     /**
      * @param files after recovery; appends go to the last one
      * @param writtenOffset end of the log, in the last file or at its end
-     * @param lastStoreTimestamp of the newest record; store times never go back, even if the clock
-     *     does
+     * @param lastStoreTimestamp of the newest record
      */
     public CommitLog(
             CommitLogConfig config,

@@ -25,6 +25,7 @@ import java.nio.file.Path;
  * abort                                        is there while a store is open; text: process id
  * lock                                         locked while a store is open; text: process id
  * clockGrace                                   a jump of the clock that retention does not trust yet; our own
+ * timeSteps                                    where the store times jump in the log; our own
  * reserve                                      space kept for small files on a full disk; zeros
  * </pre>
  *
@@ -127,6 +128,10 @@ public record StoreLayout(Path rootDir, Path commitLogDir) {
 
     public Path clockGraceFile() {
         return rootDir.resolve("clockGrace");
+    }
+
+    public Path timeStepsFile() {
+        return rootDir.resolve("timeSteps");
     }
 
     public Path reserveFile() {

@@ -1,6 +1,7 @@
 package io.apogeemq.store.index;
 
 import io.apogeemq.store.commitlog.KeyHash;
+import io.apogeemq.store.time.Timeline;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -21,7 +22,7 @@ public final class IndexSearch {
 
     private static final Logger log = LoggerFactory.getLogger(IndexSearch.class);
 
-    /** If the clock goes back further than this, records may not be found by time. */
+    /** For steps of the clock that the timeline lacks: those in RocketMQ's stores. */
     private static final long MARGIN_MILLIS = 60_000;
 
     /** Takes about half a second; only a key of millions of messages reaches it. */
@@ -47,6 +48,7 @@ public final class IndexSearch {
             String key,
             long beginTimestamp,
             long endTimestamp,
+            Timeline times,
             LongPredicate visitor) {
         int hash = KeyHash.of(topic, key);
         for (int i = files.size() - 1; i >= 0; i--) {
@@ -55,10 +57,15 @@ public final class IndexSearch {
                 continue;
             }
             try {
+                // The times of a file with a step are out of order, or clamped to its first.
+                boolean hasStep =
+                        times.hasStepBetween(file.physicalOffset(1), file.endPhysicalOffset());
+                long begin = hasStep ? Long.MIN_VALUE : beginTimestamp;
+                long end = hasStep ? Long.MAX_VALUE : endTimestamp;
                 boolean mayHave =
-                        file.beginTimestamp() - MARGIN_MILLIS <= endTimestamp
-                                && file.endTimestamp() + MARGIN_MILLIS >= beginTimestamp;
-                if (mayHave && !walk(file, hash, beginTimestamp, endTimestamp, visitor)) {
+                        file.beginTimestamp() - MARGIN_MILLIS <= end
+                                && file.endTimestamp() + MARGIN_MILLIS >= begin;
+                if (mayHave && !walk(file, hash, begin, end, visitor)) {
                     return;
                 }
             } finally {

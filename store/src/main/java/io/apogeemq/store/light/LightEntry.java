@@ -1,6 +1,7 @@
 package io.apogeemq.store.light;
 
 import io.apogeemq.store.dispatch.DispatchRecord;
+import io.apogeemq.store.time.Timeline;
 import java.util.Arrays;
 
 /**
@@ -144,6 +145,10 @@ public final class LightEntry {
 
     public long storeTimestamp() {
         return storeTimestamp;
+    }
+
+    long timeIn(Timeline times) {
+        return times.orderedTime(physicalOffset, storeTimestamp);
     }
 
     public long queueOffset() {

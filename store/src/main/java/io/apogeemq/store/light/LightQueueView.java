@@ -1,5 +1,6 @@
 package io.apogeemq.store.light;
 
+import io.apogeemq.store.time.Timeline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -81,10 +82,10 @@ public final class LightQueueView {
     }
 
     /** Offset of the first message stored at a time or later; {@link #maxOffset} if there is none. */
-    public long firstSince(long timestamp) {
-        return isExpired() || last.storeTimestamp < timestamp
+    public long firstSince(long timestamp, Timeline times) {
+        return isExpired() || last.timeIn(times) < timestamp
                 ? maxOffset()
-                : oldest(entry -> entry.storeTimestamp >= timestamp, last.skips.length).queueOffset;
+                : oldest(entry -> entry.timeIn(times) >= timestamp, last.skips.length).queueOffset;
     }
 
     /** Offset of the first message whose record lies at a physical offset or behind it, else {@link #maxOffset}. */

@@ -1,5 +1,6 @@
 package io.apogeemq.store.light;
 
+import io.apogeemq.store.time.Timeline;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -66,12 +67,13 @@ public final class QueueDirectory {
             return oldest;
         }
 
-        private synchronized List<LightQueueState> idle(long sentBeforeMillis, int limit) {
+        private synchronized List<LightQueueState> idle(
+                long sentBeforeMillis, int limit, Timeline times) {
             List<LightQueueState> found = new ArrayList<>();
             LightQueue queue = oldest;
             while (queue != null
                     && found.size() < limit
-                    && queue.last.storeTimestamp < sentBeforeMillis) {
+                    && queue.last.timeIn(times) < sentBeforeMillis) {
                 found.add(queue.state());
                 queue = queue.newer;
             }
@@ -132,9 +134,10 @@ public final class QueueDirectory {
     }
 
     /** Queues of a parent topic whose last message is older than a time, the longest idle first. */
-    public List<LightQueueState> idle(String parent, long sentBeforeMillis, int limit) {
+    public List<LightQueueState> idle(
+            String parent, long sentBeforeMillis, int limit, Timeline times) {
         Parent found = parents.get(parent);
-        return found == null ? List.of() : found.idle(sentBeforeMillis, limit);
+        return found == null ? List.of() : found.idle(sentBeforeMillis, limit, times);
     }
 
     LightQueue findOrNull(String name) {

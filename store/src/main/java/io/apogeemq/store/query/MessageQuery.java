@@ -52,6 +52,7 @@ public final class MessageQuery {
                     query.key(),
                     query.beginTimestamp(),
                     query.endTimestamp(),
+                    reader.timeline(),
                     found::look);
             done = true;
         } finally {

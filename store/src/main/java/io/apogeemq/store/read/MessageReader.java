@@ -14,6 +14,8 @@ import io.apogeemq.store.queue.ConsumeQueue;
 import io.apogeemq.store.queue.ConsumeQueueEntry;
 import io.apogeemq.store.queue.ConsumeQueueTable;
 import io.apogeemq.store.queue.EntryBuffer;
+import io.apogeemq.store.time.TimeSteps;
+import io.apogeemq.store.time.Timeline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -65,6 +67,7 @@ public final class MessageReader {
     private final ThreadLocal<EntryBuffer> countedEntries =
             ThreadLocal.withInitial(() -> new EntryBuffer(SCAN_LIMIT));
     private final ColdRead coldRead;
+    private final TimeSteps steps;
     private final Clock clock;
     private final ReadEnds readEnds = new ReadEnds();
     private final RecordTrust trust;
@@ -84,6 +87,7 @@ public final class MessageReader {
             ConsumeQueueTable queues,
             Visibility visibility,
             ColdRead coldRead,
+            TimeSteps steps,
             long openedAt,
             LongSupplier checksumsFrom,
             Clock clock) {
@@ -91,6 +95,7 @@ public final class MessageReader {
         this.queues = queues;
         this.visibility = visibility;
         this.coldRead = coldRead;
+        this.steps = steps;
         this.clock = clock;
         this.trust = new RecordTrust(commitLog, coldRead, openedAt, checksumsFrom);
         this.readAhead = new ReadAhead(commitLog, coldRead, openedAt);
@@ -580,13 +585,36 @@ public final class MessageReader {
         }
     }
 
+    public Timeline timeline() {
+        return steps.timeline(clock.millis());
+    }
+
+    /** Where the messages of a queue end that are older than some age, or unreadable. */
+    public long endOfOlder(ConsumeQueue queue, long ageMillis, long nowMillis) {
+        long first = queue.firstReadable();
+        long before = nowMillis - ageMillis;
+        Timeline times = steps.timeline(nowMillis);
+        if (first >= queue.maxOffset() || orderedTime(queue, first, times) >= before) {
+            return first;
+        }
+        long end = offsetByTime(queue, before, TimeBoundary.LOWER, times);
+        // The clock may have been set back during the search.
+        return orderedTime(queue, end - 1, steps.timeline(nowMillis)) < before ? end : first;
+    }
+
+    private long orderedTime(ConsumeQueue queue, long queueOffset, Timeline times) {
+        long physicalOffset = physicalOffset(queue, queueOffset);
+        long stored = physicalOffset == ABSENT ? ABSENT : storeTimestampAt(physicalOffset, ABSENT);
+        return stored == ABSENT ? ABSENT : times.orderedTime(physicalOffset, stored);
+    }
+
     /**
-     * Finds an offset by store time with a binary search; store times never decrease within a
-     * queue. Entries whose message can't be read are skipped.
+     * Finds an offset by time with a binary search. Entries whose message can't be read are skipped.
      *
      * @return the offset of a message, or the end (LOWER) or the beginning (UPPER) if there is none
      */
-    public long offsetByTime(ConsumeQueue queue, long timestamp, TimeBoundary boundary) {
+    public long offsetByTime(
+            ConsumeQueue queue, long timestamp, TimeBoundary boundary, Timeline times) {
         long min = queue.firstReadable();
         long max = queue.maxOffset();
         long low = min;
@@ -599,7 +627,7 @@ public final class MessageReader {
                 high = middle;
                 continue;
             }
-            long time = storeTimestamp(queue, readable, ABSENT);
+            long time = orderedTime(queue, readable, times);
             boolean before = boundary == TimeBoundary.LOWER ? time < timestamp : time <= timestamp;
             if (before) {
                 low = readable + 1;

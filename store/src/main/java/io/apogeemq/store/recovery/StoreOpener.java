@@ -1,6 +1,7 @@
 package io.apogeemq.store.recovery;
 
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.store.checkpoint.AbortMarker;
 import io.apogeemq.store.checkpoint.QueueRegistry;
 import io.apogeemq.store.checkpoint.StoreCheckpoint;
@@ -27,6 +28,7 @@ import io.apogeemq.store.queue.ConsumeQueueTable;
 import io.apogeemq.store.queue.DeletedTopics;
 import io.apogeemq.store.queue.QueueTableConfig;
 import io.apogeemq.store.repair.Repairer;
+import io.apogeemq.store.time.TimeSteps;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -107,6 +109,7 @@ public final class StoreOpener {
             ConsumeQueueTable queues,
             LightQueueTable lightQueues,
             Optional<MessageIndex> index,
+            TimeSteps timeSteps,
             QueueOffsets queueOffsets,
             DeletedTopics deletedTopics,
             Dispatcher dispatcher,
@@ -121,8 +124,8 @@ public final class StoreOpener {
 
         /** Derived stores other than the queues. */
         public List<DerivedStore> others() {
-            return index.<List<DerivedStore>>map(it -> List.of(it, lightQueues))
-                    .orElse(List.of(lightQueues));
+            return index.<List<DerivedStore>>map(it -> List.of(timeSteps, it, lightQueues))
+                    .orElse(List.of(timeSteps, lightQueues));
         }
     }
 
@@ -166,6 +169,7 @@ public final class StoreOpener {
             ConsumeQueueTable queues,
             LightQueueTable lightQueues,
             Optional<MessageIndex> index,
+            TimeSteps timeSteps,
             DeletedTopics deletedTopics,
             Dispatcher dispatcher,
             long queuesFrom) {
@@ -196,6 +200,7 @@ public final class StoreOpener {
         void truncate(long logEnd) throws IOException {
             queues.truncate(logEnd);
             lightQueues.truncate(logEnd);
+            timeSteps.truncate(logEnd);
             truncateIndex(logEnd);
         }
 
@@ -246,6 +251,7 @@ public final class StoreOpener {
                 derived.queues(),
                 derived.lightQueues(),
                 derived.index(),
+                derived.timeSteps(),
                 queueOffsets,
                 derived.deletedTopics(),
                 derived.dispatcher(),
@@ -460,11 +466,19 @@ public final class StoreOpener {
                         deletedTopics,
                         log::minOffset);
         lightQueues.load(before.lastStop());
-        List<DispatchTarget> targets = new ArrayList<>(List.of(queues, lightQueues));
+        var timeSteps =
+                new TimeSteps(
+                        new AtomicFile(files, layout.timeStepsFile()),
+                        before.segments(),
+                        offset -> LogFiles.storeTimestamp(before.segments(), offset),
+                        clock);
+        timeSteps.load(before.lastStop());
+        List<DispatchTarget> targets = new ArrayList<>(List.of(timeSteps, queues, lightQueues));
         index.ifPresent(targets::add);
         Dispatcher dispatcher =
                 new Dispatcher(targets, config.delayLevels(), before.checkpoint()::checksumsFrom);
-        return new Derived(queues, lightQueues, index, deletedTopics, dispatcher, queuesFrom);
+        return new Derived(
+                queues, lightQueues, index, timeSteps, deletedTopics, dispatcher, queuesFrom);
     }
 
     /**
@@ -529,6 +543,7 @@ public final class StoreOpener {
             force(segments, plan.scanFrom(), before.lastStop().crashed());
         }
         segments.last().assumeAllocated((int) (end - segments.last().firstOffset()));
+        derived.timeSteps().truncate(end);
         return new Replayed(end, recovery.recordsScanned());
     }
 

@@ -4,7 +4,6 @@ import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.queue.ConsumeQueue;
 import io.apogeemq.store.queue.ConsumeQueueTable;
 import io.apogeemq.store.read.MessageReader;
-import io.apogeemq.store.read.TimeBoundary;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,14 +31,16 @@ public final class DeadLetterRetention {
         this.reader = reader;
     }
 
-    /** Hides the dead letters that were stored before a time, and shows all others. */
-    void expireBefore(long millis) {
+    /** Hides the dead letters that are older than some age, and shows all others. */
+    void expire(long keptMillis, long nowMillis) {
+        long millis = nowMillis - keptMillis;
         for (ConsumeQueue queue : deadLetterQueues()) {
             if (millis < expiredBeforeMillis) {
                 queue.expireBelow(0); // the retention time was raised, or the clock set back
             }
-            if (reader.storeTimestamp(queue, queue.firstReadable(), 0) < millis) {
-                queue.expireBelow(reader.offsetByTime(queue, millis, TimeBoundary.LOWER));
+            long end = reader.endOfOlder(queue, keptMillis, nowMillis);
+            if (end > queue.firstReadable()) {
+                queue.expireBelow(end);
             }
         }
         expiredBeforeMillis = millis;

@@ -11,6 +11,7 @@ import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.dispatch.DerivedStore;
 import io.apogeemq.store.file.MappedFile;
 import io.apogeemq.store.queue.ConsumeQueue;
+import io.apogeemq.store.time.TimeSteps;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -58,6 +59,7 @@ public final class RetentionTask implements AutoCloseable {
     private final LogHolds holds;
     private final DeadLetterRetention deadLetters;
     private final TopicRetention topics;
+    private final TimeSteps steps;
     private final ClockGrace grace;
     private final LogThrottle heldWarnings;
     private final Runnable forgetDeletedTopics;
@@ -102,6 +104,7 @@ public final class RetentionTask implements AutoCloseable {
             LogHolds holds,
             DeadLetterRetention deadLetters,
             TopicRetention topics,
+            TimeSteps steps,
             ClockGrace grace,
             Runnable forgetDeletedTopics,
             RetentionConfig config,
@@ -115,6 +118,7 @@ public final class RetentionTask implements AutoCloseable {
         this.holds = holds;
         this.deadLetters = deadLetters;
         this.topics = topics;
+        this.steps = steps;
         this.grace = grace;
         this.heldWarnings = new LogThrottle(Duration.ofMinutes(10), clock);
         this.forgetDeletedTopics = forgetDeletedTopics;
@@ -313,7 +317,7 @@ public final class RetentionTask implements AutoCloseable {
     private void expireMessages(RetentionConfig now) {
         if (clock.nanoTime() - nextExpiryNanos >= 0) {
             nextExpiryNanos = clock.nanoTime() + now.interval().toNanos();
-            deadLetters.expireBefore(clock.millis() - now.fileReservedTime().toMillis());
+            deadLetters.expire(now.fileReservedTime().toMillis(), clock.millis());
             topics.expire(clock.millis());
         }
     }
@@ -347,7 +351,7 @@ public final class RetentionTask implements AutoCloseable {
                         notNeededBelow.getAsLong(),
                         replicasFrom.getAsLong(),
                         isRequested);
-        List<RetentionPlan.LogFile> oldest = oldestFiles(now, situation.notNeededBelow());
+        List<RetentionPlan.LogFile> oldest = oldestFiles(now, situation.notNeededBelow(), millis);
         long followed = masterLogStart;
         List<RetentionPlan.Removal> due =
                 followed == LEADS
@@ -407,7 +411,8 @@ public final class RetentionTask implements AutoCloseable {
         return Math.min(room, due.get(due.size() - 1).file().endOffset());
     }
 
-    private List<RetentionPlan.LogFile> oldestFiles(RetentionConfig now, long limit) {
+    private List<RetentionPlan.LogFile> oldestFiles(
+            RetentionConfig now, long limit, long nowMillis) {
         List<RetentionPlan.LogFile> files = new ArrayList<>();
         List<MappedFile> log = commitLog.files().snapshot();
         int most = Math.min(now.mostFilesPerRound(), log.size() - 1);
@@ -418,9 +423,21 @@ public final class RetentionTask implements AutoCloseable {
                     lastTimestamps.computeIfAbsent(
                             file.firstOffset(), first -> lastTimestamp(file, next));
             files.add(
-                    new RetentionPlan.LogFile(file.firstOffset(), file.endOffset(), lastTimestamp));
+                    new RetentionPlan.LogFile(
+                            file.firstOffset(),
+                            file.endOffset(),
+                            agesFrom(file, lastTimestamp, nowMillis)));
         }
         return files;
+    }
+
+    /** A file counts as older than its last record says only if that record is from the future. */
+    private long agesFrom(MappedFile file, long lastTimestamp, long nowMillis) {
+        if (lastTimestamp == RetentionPlan.UNKNOWN_TIME) {
+            return lastTimestamp;
+        }
+        long ordered = steps.timeline(nowMillis).orderedTime(file.endOffset() - 1, lastTimestamp);
+        return lastTimestamp > nowMillis ? ordered : Math.max(ordered, lastTimestamp);
     }
 
     /** Store time of the last record; if that is damaged, of the first one in the next file. */

@@ -4,7 +4,6 @@ import io.apogeemq.store.light.LightQueueTable;
 import io.apogeemq.store.queue.ConsumeQueue;
 import io.apogeemq.store.queue.ConsumeQueueTable;
 import io.apogeemq.store.read.MessageReader;
-import io.apogeemq.store.read.TimeBoundary;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +74,7 @@ public final class TopicRetention {
         applied = wanted;
         appliedMillis = nowMillis;
         for (ConsumeQueue queue : limited) {
-            expire(queue, nowMillis - wanted.get(queue.topic()).toMillis());
+            expire(queue, wanted.get(queue.topic()).toMillis(), nowMillis);
         }
     }
 
@@ -86,17 +85,15 @@ public final class TopicRetention {
         return before != null && (isSetBack || now == null || now.compareTo(before) > 0);
     }
 
-    private void expire(ConsumeQueue queue, long beforeMillis) {
+    private void expire(ConsumeQueue queue, long keptMillis, long nowMillis) {
         long first = queue.firstReadable();
-        if (first >= queue.maxOffset() || reader.storeTimestamp(queue, first, 0) >= beforeMillis) {
+        long old = reader.endOfOlder(queue, keptMillis, nowMillis);
+        if (old <= first) {
             return;
         }
-        long end =
-                Math.min(
-                        reader.offsetByTime(queue, beforeMillis, TimeBoundary.LOWER),
-                        heldFrom(queue.topic(), queue.queueId()));
+        long end = Math.min(old, heldFrom(queue.topic(), queue.queueId()));
         // It also hides the archive, which needs a message that is known to be too old.
-        if (end > first && reader.storeTimestamp(queue, end - 1, beforeMillis) < beforeMillis) {
+        if (end > first && reader.storeTimestamp(queue, end - 1, -1) >= 0) {
             // The log is in the order of time, so all before that message is too old as well.
             lightQueues.expireBelow(queue.topic(), reader.physicalOffset(queue, end - 1) + 1);
             queue.expireBelow(end);
