@@ -120,6 +120,10 @@ final class RuntimeTable {
         put(rows, "commitLogMinOffset", log.min());
         put(rows, "commitLogMaxOffset", log.max());
         put(rows, "earliestMessageTimeStamp", store.earliestStoreTimestamp());
+        long logAhead = store.highestStoreTimestamp() - clock.millis();
+        if (logAhead > 0) {
+            put(rows, "apogee.storeAheadMillis", logAhead);
+        }
         put(rows, "dispatchBehindBytes", now.dispatchLagBytes());
         put(rows, "dispatchMaxBuffer", 0);
         rows.put("remainHowManyDataToFlush", size(now.flushLagBytes()));

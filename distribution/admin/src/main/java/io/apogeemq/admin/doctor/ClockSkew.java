@@ -41,6 +41,7 @@ final class ClockSkew implements Check {
             broker.status()
                     .neededFor(Kind.CLOCK_SKEW, findings, ClockSkew::offset)
                     .ifPresent(offset -> offsets.put(broker.about(), offset));
+            broker.status().answer().ifPresent(it -> compareWithLog(broker, it, findings));
         }
         Offset median = median(offsets.values());
         offsets.forEach(
@@ -58,6 +59,17 @@ final class ClockSkew implements Check {
                     Finding.of(Kind.CLOCK_SKEW, Severity.WARNING, About.CLUSTER)
                             .variant("here")
                             .millis("skewMillis", Math.abs(median.middle())));
+        }
+    }
+
+    /** This also finds a clock that has no other to compare with, and that of a standby's active site. */
+    private static void compareWithLog(BrokerFacts broker, StatusRows status, Findings findings) {
+        long ahead = status.number("apogee.storeAheadMillis").orElse(0.0).longValue();
+        if (ahead > TOLERANCE_MILLIS) {
+            findings.add(
+                    Finding.of(Kind.CLOCK_SKEW, Severity.NOTE, broker.about())
+                            .variant("log")
+                            .millis("skewMillis", ahead));
         }
     }
 

@@ -404,6 +404,18 @@ class DoctorTest {
     }
 
     @Test
+    void aLogFromTheFutureIsNoted() {
+        servers.setTime(System.currentTimeMillis() + Duration.ofMinutes(510).toMillis());
+        servers.start("a", "brokerName=a");
+        patient.operate("updateTopic -c Cluster -t Early");
+        servers.stop("a");
+        servers.setTime(System.currentTimeMillis());
+        servers.start("a", "brokerName=a");
+
+        assertSays(patient.found(Kind.CLOCK_SKEW), "Broker a ", "8 h", "in the future");
+    }
+
+    @Test
     void theOddClockIsNamed() {
         servers.start("a", "brokerName=a");
         servers.setTime(System.currentTimeMillis() - Duration.ofSeconds(630).toMillis());
