@@ -57,7 +57,7 @@ final class FirstCopies {
                     sentTo(record).equals(rule.topic())
                             && !store.wasDeletedAfter(rule.topic(), physicalOffset)
                             && (waits(record) || rule.hasQueue(record.queueId()))
-                            && store.now() - record.storeTimestamp() <= rule.windowMillis()
+                            && record.ageMillis(store) <= rule.windowMillis()
                             && rule.isRepeat(Content.of(slice), message)
                             && !mayNeverArrive(record);
             if (!isRepeat) {

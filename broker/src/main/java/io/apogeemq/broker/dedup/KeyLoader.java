@@ -8,6 +8,7 @@ import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
+import io.apogeemq.store.time.Timeline;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -34,6 +35,7 @@ final class KeyLoader {
     private final MessageStore store;
     private final Map<String, TopicRule> rules;
     private final long nowMillis;
+    private final Timeline times;
 
     /** A record; its fingerprint is absent if it is nobody's first copy. */
     private record Key(long physicalOffset, long fingerprint, long expiryMillis) {}
@@ -45,6 +47,7 @@ final class KeyLoader {
         this.store = store;
         this.rules = rules;
         this.nowMillis = store.now();
+        this.times = store.timeline();
     }
 
     /**
@@ -94,7 +97,7 @@ final class KeyLoader {
     /** @param wasSent false for copies: deliveries, commits, retries, redriven and moved messages */
     private Key keyOf(SourceRecord record, boolean wasSent) {
         TopicRule rule = wasSent ? rules.get(FirstCopies.sentTo(record)) : null;
-        if (rule == null || record.storeTimestamp() + rule.windowMillis() < nowMillis) {
+        if (rule == null || timeOf(record) + rule.windowMillis() < nowMillis) {
             return new Key(record.physicalOffset(), Fingerprint.ABSENT, 0);
         }
         byte[] properties = record.encodedProperties();
@@ -103,7 +106,11 @@ final class KeyLoader {
         return new Key(
                 record.physicalOffset(),
                 rule.fingerprint(properties, properties.length, body, 0, body.limit(), isHalf),
-                record.storeTimestamp() + rule.windowMillis());
+                timeOf(record) + rule.windowMillis());
+    }
+
+    private long timeOf(SourceRecord record) {
+        return times.orderedTime(record.physicalOffset(), record.storeTimestamp());
     }
 
     /** The recent part of one queue, read in chunks from its end. */
@@ -166,7 +173,7 @@ final class KeyLoader {
             ByteBuffer bytes = slice.buffer();
             for (SourceRecord record : SourceRecord.allOf(slice)) {
                 int position = (int) (record.physicalOffset() - slice.physicalOffset());
-                if (record.storeTimestamp() < sinceMillis) {
+                if (timeOf(record) < sinceMillis) {
                     unreadBelow = 0;
                 } else if (record.queueOffset() < end) { // a read goes on behind damage
                     chunk.addLast(keyOf(record, BatchPlace.wasSent(bytes, position)));

@@ -58,7 +58,7 @@ final class Recalls {
             keys.add(
                     Fingerprint.of(seed, name),
                     record.physicalOffset(),
-                    record.storeTimestamp() + rules.longestWindowMillis());
+                    store.now() - record.ageMillis(store) + rules.longestWindowMillis());
         }
         next = record.queueOffset() + 1;
     }

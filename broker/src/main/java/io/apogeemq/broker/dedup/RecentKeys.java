@@ -12,7 +12,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * entry n, at 3·(n mod capacity) of a ring of longs
  *   0  fingerprint
  *   1  physical offset, or PENDING while the message is being appended, or NONE if that failed
- *   2  high half: second in which it expires, unsigned; low half: n of the next older entry of its bucket
+ *   2  high half: second of steadyMillis in which it expires, unsigned; low half: n of the next older entry of its bucket
  * </pre>
  *
  * Nothing is ever unlinked: a chain ends at the first link that leaves the ring. So a new message
@@ -42,6 +42,7 @@ final class RecentKeys {
 
     private final int capacity;
     private final Clock clock;
+    private final long originMillis;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition settled = lock.newCondition();
 
@@ -62,6 +63,7 @@ final class RecentKeys {
     RecentKeys(int capacity, Clock clock, long firstNumber) {
         this.capacity = capacity;
         this.clock = clock;
+        this.originMillis = clock.millis() - clock.nanoTime() / 1_000_000;
         this.ring = new long[capacity * LONGS];
         this.heads = new int[capacity * 2];
         this.oldest = firstNumber;
@@ -108,10 +110,11 @@ final class RecentKeys {
 
     /** The claimed messages were appended at these offsets. */
     void settle(long[] tickets, int count, long[] physicalOffsets, long expiryMillis) {
+        long expiry = steady(expiryMillis);
         lock();
         try {
             for (int i = 0; i < count; i++) {
-                fill(tickets[i], physicalOffsets[i], expiryMillis);
+                fill(tickets[i], physicalOffsets[i], expiry);
             }
             settled.signalAll();
         } finally {
@@ -151,7 +154,7 @@ final class RecentKeys {
     void add(long fingerprint, long physicalOffset, long expiryMillis) {
         lock();
         try {
-            fill(append(fingerprint), physicalOffset, expiryMillis);
+            fill(append(fingerprint), physicalOffset, steady(expiryMillis));
         } finally {
             lock.unlock();
         }
@@ -174,7 +177,7 @@ final class RecentKeys {
             long number = --oldest;
             ring[at(number) + FINGERPRINT] = fingerprint;
             ring[at(number) + EXPIRY_AND_LINK] = number & LOW_HALF; // to itself: the chain ends
-            fill(number, physicalOffset, expiryMillis);
+            fill(number, physicalOffset, steady(expiryMillis));
             if (last == NONE) {
                 heads[bucket(fingerprint)] = (int) number;
             } else {
@@ -261,7 +264,16 @@ final class RecentKeys {
     }
 
     private boolean isUnexpired(long number) {
-        return ring[at(number) + EXPIRY_AND_LINK] >>> Integer.SIZE >= clock.millis() / 1000;
+        return ring[at(number) + EXPIRY_AND_LINK] >>> Integer.SIZE >= steadyMillis() / 1000;
+    }
+
+    /** A time that never jumps, so that correcting the clock makes no key expire. */
+    private long steadyMillis() {
+        return originMillis + clock.nanoTime() / 1_000_000;
+    }
+
+    private long steady(long millis) {
+        return millis - clock.millis() + steadyMillis();
     }
 
     private long newest(long fingerprint) {

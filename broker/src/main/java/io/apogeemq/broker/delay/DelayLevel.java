@@ -12,6 +12,7 @@ import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
@@ -96,8 +97,27 @@ final class DelayLevel implements TimedWork {
         if (store.read(request) instanceof ReadResult.Found found) {
             found.close();
         }
+        if (due[0] == NEVER) {
+            return NEVER;
+        }
         long now = store.now();
-        return due[0] != NEVER && due[0] > now + delayMillis ? now : due[0]; // see DueMessages
+        long wait = due[0] - nowAcrossSteps(queueOffset).orElse(now);
+        return wait > delayMillis ? now : now + wait; // see DueMessages
+    }
+
+    /** The present by the clock that a message was stored with; empty if that is still the clock. */
+    private OptionalLong nowAcrossSteps(long queueOffset) {
+        if (!store.hasClockSteppedSince(store.offsets().min())) {
+            return OptionalLong.empty();
+        }
+        long at = store.physicalOffset(TopicName.SCHEDULE, queueId, queueOffset);
+        if (!store.hasClockSteppedSince(at)) {
+            return OptionalLong.empty();
+        }
+        long stored = store.storeTimestamp(TopicName.SCHEDULE, queueId, queueOffset);
+        return stored == MessageStore.NONE
+                ? OptionalLong.empty()
+                : OptionalLong.of(stored + store.ageMillis(at, stored));
     }
 
     /** Queue offset of the first waiting message that is due in this second or later. Any such thread. */
@@ -127,14 +147,24 @@ final class DelayLevel implements TimedWork {
 
     @Override
     public long run() {
-        DueMessages due = new DueMessages(store.now(), delayMillis);
+        // Counted before the time is read: a newer message could seem to be due.
+        long waiting = store.maxOffset(TopicName.SCHEDULE, queueId) - firstToRead();
+        if (waiting == 0) {
+            passedDelivered = true;
+            return UNTIL_WOKEN;
+        }
+        long now = store.now();
+        OptionalLong ofFirst = nowAcrossSteps(firstToRead());
+        DueMessages due = new DueMessages(ofFirst.orElse(now), delayMillis);
         ReadResult result =
                 store.read(
                         new ReadRequest(
                                 TopicName.SCHEDULE,
                                 queueId,
                                 firstToRead(),
-                                MESSAGES_PER_RUN,
+                                ofFirst.isPresent()
+                                        ? 1
+                                        : (int) Math.max(1, Math.min(waiting, MESSAGES_PER_RUN)),
                                 BYTES_PER_RUN,
                                 due));
         if (result instanceof ReadResult.Found found) {
@@ -151,7 +181,7 @@ final class DelayLevel implements TimedWork {
             return 0;
         }
         if (!due.isEmpty() && mustCarry(due.firstWait)) {
-            return carryFirst(due.now + due.firstWait);
+            return carryFirst(now + due.firstWait);
         }
         passedDelivered = true; // whatever was copied before was due, or carried
         return due.isEmpty() ? UNTIL_WOKEN : Math.min(due.firstWait, LONGEST_WAIT_MILLIS);
@@ -159,6 +189,9 @@ final class DelayLevel implements TimedWork {
 
     /** Includes what was being carried at the last stop: the offset has to pass those copies. */
     private boolean mustCarry(long waitMillis) {
+        if (!passedDelivered && copied.contains(oldestWaiting())) {
+            return true; // delivered while the clock was ahead; it is only passed
+        }
         long wanted =
                 waitMillis > TimerCarrier.SOON_MILLIS ? store.retention().holds().wantedBelow() : 0;
         long below = passedDelivered ? wanted : Math.max(wanted, copied.carriedBelow());

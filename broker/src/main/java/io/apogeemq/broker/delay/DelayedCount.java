@@ -120,7 +120,8 @@ public final class DelayedCount {
                     break;
                 }
                 SourceRecord message = SourceRecord.of(slice);
-                if (message.storeTimestamp() > storedUntil) {
+                if (message.storeTimestamp() > storedUntil
+                        && !store.hasClockSteppedSince(physicalOffset)) {
                     return count;
                 }
                 if (message.property(PropertyKeys.REAL_TOPIC).equals(topic)) {

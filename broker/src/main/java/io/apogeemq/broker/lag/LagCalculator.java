@@ -399,9 +399,13 @@ final class LagCalculator {
 
     private OptionalLong age(String topic, int queueId, long queueOffset) {
         long stored = store.storeTimestamp(topic, queueId, queueOffset);
-        return stored == MessageStore.NONE
-                ? UNKNOWN
-                : OptionalLong.of(Math.max(0, host.clock().millis() - stored));
+        if (stored == MessageStore.NONE) {
+            return UNKNOWN;
+        }
+        return OptionalLong.of(
+                store.hasClockSteppedSince(store.offsets().min())
+                        ? store.ageMillis(store.physicalOffset(topic, queueId, queueOffset), stored)
+                        : Math.max(0, host.clock().millis() - stored));
     }
 
     /** If the archive does not tell the age, that of the log stands in: an age of 0 would end the alerts. */

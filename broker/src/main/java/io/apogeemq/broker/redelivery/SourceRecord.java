@@ -7,6 +7,7 @@ import io.apogeemq.common.message.PropertyScanner;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageReads;
+import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.append.HostAddress;
 import io.apogeemq.store.append.SourceOffset;
 import io.apogeemq.store.file.MappedSlice;
@@ -149,6 +150,11 @@ public final class SourceRecord {
 
     public long storeTimestamp() {
         return log.getLong(start + RecordLayout.storeTimestamp(bornHostBytes));
+    }
+
+    /** See {@link MessageStore#ageMillis}. */
+    public long ageMillis(MessageStore store) {
+        return store.ageMillis(physicalOffset(), storeTimestamp());
     }
 
     /** The offset id, as the answer to the send had it. */

@@ -188,7 +188,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
                 halves.forgetChecks(header.tranStateTableOffset());
                 throw new RequestRefused(ResponseCode.SERVICE_NOT_AVAILABLE, receipt.detail());
             }
-            stats.committed(copy.topic(), receipt.recordBytes(), half.ageMillis(store.now()));
+            stats.committed(copy.topic(), receipt.recordBytes(), half.ageMillis(store));
         }
         answer(header, half, reply, state, HalfState.COMMITTED, isStaged);
     }

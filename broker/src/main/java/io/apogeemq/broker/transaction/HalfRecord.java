@@ -6,6 +6,7 @@ import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.SysFlag;
 import io.apogeemq.common.message.TransactionType;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.store.MessageStore;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -49,12 +50,12 @@ record HalfRecord(SourceRecord record) {
         return record.isCopy() || !record.property(PropertyKeys.TRANSACTION_CHECK_TIMES).isEmpty();
     }
 
-    long ageMillis(long now) {
+    long ageMillis(MessageStore store) {
         long since =
                 isMoved()
                         ? Math.min(record.bornTimestamp(), record.storeTimestamp())
                         : record.storeTimestamp();
-        return now - since;
+        return record.ageMillis(store) + record.storeTimestamp() - since;
     }
 
     /** How long the producer is not asked. */

@@ -73,7 +73,9 @@ final class HalfRecovery {
     private long firstOp(long firstHalf) {
         String topic = TopicName.TRANSACTION_OP;
         long stored = store.storeTimestamp(TopicName.TRANSACTION_HALF, 0, firstHalf);
-        long sinceThen = Math.max(0, store.offsetByTime(topic, 0, stored, TimeBoundary.LOWER));
+        long at = store.physicalOffset(TopicName.TRANSACTION_HALF, 0, firstHalf);
+        long then = store.timeline().orderedTime(at, stored);
+        long sinceThen = Math.max(0, store.offsetByTime(topic, 0, then, TimeBoundary.LOWER));
         return Math.min(sinceThen, saved(topic, store.maxOffset(topic, 0)));
     }
 

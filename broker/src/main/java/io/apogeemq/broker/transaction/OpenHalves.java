@@ -2,6 +2,7 @@ package io.apogeemq.broker.transaction;
 
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.store.MessageStore;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -16,11 +17,11 @@ public final class OpenHalves {
     private long oldestMillis;
 
     /** May wait for the disk. */
-    OpenHalves(HalfMessages halves, HalfReader reader, long nowMillis) {
+    OpenHalves(HalfMessages halves, HalfReader reader, MessageStore store) {
         long next = halves.nextOpen(0);
         int read = 0;
         for (; next != HalfMessages.NONE && read < MOST_READ; read++) {
-            if (reader.read(next, half -> add(half, nowMillis)) != HalfReader.Result.FOUND) {
+            if (reader.read(next, half -> add(half, store)) != HalfReader.Result.FOUND) {
                 byTopic.merge(TopicName.TRANSACTION_HALF, 1, Integer::sum);
             }
             next = halves.nextOpen(next + 1);
@@ -31,9 +32,9 @@ public final class OpenHalves {
         }
     }
 
-    private void add(HalfRecord half, long nowMillis) {
+    private void add(HalfRecord half, MessageStore store) {
         byTopic.merge(half.record().property(PropertyKeys.REAL_TOPIC), 1, Integer::sum);
-        oldestMillis = Math.max(oldestMillis, half.ageMillis(nowMillis));
+        oldestMillis = Math.max(oldestMillis, half.ageMillis(store));
     }
 
     public Map<String, Integer> byTopic() {

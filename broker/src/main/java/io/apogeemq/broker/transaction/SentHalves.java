@@ -38,6 +38,6 @@ record SentHalves(HalfMessages halves, HalfReader reader, MessageStore store, Li
         HalfRecord half = new HalfRecord(record);
         long immunity = half.immunityMillis(TransactionConfig.read(live.values()).timeout());
         return halves.state(record.queueOffset()) == HalfState.OPEN
-                && half.ageMillis(store.now()) < immunity / 4;
+                && half.ageMillis(store) < immunity / 4;
     }
 }

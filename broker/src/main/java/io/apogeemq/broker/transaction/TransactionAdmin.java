@@ -128,7 +128,7 @@ public final class TransactionAdmin {
                 half.uniqueKey(),
                 record.offsetId(),
                 record.queueOffset(),
-                half.ageMillis(store.now()),
+                half.ageMillis(store),
                 halves.checks(record.queueOffset()));
     }
 

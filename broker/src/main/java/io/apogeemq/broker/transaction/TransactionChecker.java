@@ -106,7 +106,7 @@ final class TransactionChecker implements TimedWork {
         LogHolds holds = store.retention().holds();
         // A producer can't commit what was moved, so it gets its usual time first.
         if (record.physicalOffset() >= holds.wantedBelow()
-                || half.ageMillis(store.now()) < config.get().timeout().toMillis()) {
+                || half.ageMillis(store) < config.get().timeout().toMillis()) {
             return;
         }
         if (ending.isOrphan(half) || reader.isStoredAgain(half)) {
@@ -135,9 +135,9 @@ final class TransactionChecker implements TimedWork {
             return;
         }
         int checks = halves.checks(queueOffset);
-        long age = half.ageMillis(store.now());
+        long age = half.ageMillis(store);
         boolean isLongHere =
-                store.now() - half.record().storeTimestamp() >= LONGEST_STAY_MILLIS
+                half.record().ageMillis(store) >= LONGEST_STAY_MILLIS
                         || halves.end() - queueOffset > HalfMessages.USUAL_SPAN;
         boolean canAsk = age >= half.immunityMillis(now.timeout()) && requests.hasProducer(half);
         if (!isLongHere && !canAsk) {

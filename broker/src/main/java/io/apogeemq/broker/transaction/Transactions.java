@@ -108,7 +108,7 @@ public final class Transactions implements Deliveries.Guest {
 
     /** Reads the open transactions; may wait for the disk. */
     public OpenHalves count() {
-        return new OpenHalves(halves, new HalfReader(store), store.now());
+        return new OpenHalves(halves, new HalfReader(store), store);
     }
 
     /** Handles END_TRANSACTION. */
