@@ -273,7 +273,7 @@ public final class BackupFolder {
         }
     }
 
-    private Path file(Chunk chunk) {
+    Path file(Chunk chunk) {
         return logDir.resolve(chunk.name());
     }
 

@@ -45,13 +45,22 @@ record RestorePoint(long millis, Optional<Manifest> before, Manifest after) {
                                                 "no backup reaches "
                                                         + TimeText.millis(millis)
                                                         + ": take another one, or leave out --until"));
-        return new RestorePoint(
-                millis,
-                first(
-                        folder,
-                        numbers.headSet(after.number(), true).descendingSet(),
-                        it -> it.millis() <= millis && after.continues(it)),
-                after);
+        return new RestorePoint(millis, newestBefore(folder, millis, after), after);
+    }
+
+    /** Leaves out a backup that claims to be older than an earlier one: the clock may have been behind. */
+    private static Optional<Manifest> newestBefore(BackupFolder folder, long millis, Manifest after)
+            throws IOException {
+        Optional<Manifest> newest = Optional.empty();
+        for (int number : folder.numbers().headSet(after.number(), true)) {
+            long least = newest.map(Manifest::millis).orElse(0L);
+            Optional<Manifest> found =
+                    folder.intactManifest(number)
+                            .filter(it -> it.millis() >= least && it.millis() <= millis)
+                            .filter(after::continues);
+            newest = found.isPresent() ? found : newest;
+        }
+        return newest;
     }
 
     private static Optional<Manifest> first(

@@ -215,6 +215,18 @@ class BackupRunTest {
     }
 
     @Test
+    void restoresToATimeBeforeALostChunk() throws IOException {
+        send(2);
+        long then = System.currentTimeMillis();
+        await().until(() -> System.currentTimeMillis() > then);
+        send(60);
+        List<Chunk> chunks = backUp(ALL, false).chunks();
+        Files.delete(folder.file(chunks.get(chunks.size() - 1)));
+
+        assertEquals(2, messages(restore("--until", Long.toString(then))));
+    }
+
+    @Test
     void keepsBothHistoriesWhenTheEndOfTheLogWasReplaced() throws IOException {
         send(2);
         long then = System.currentTimeMillis();
