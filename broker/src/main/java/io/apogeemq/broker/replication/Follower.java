@@ -151,7 +151,7 @@ public final class Follower implements AutoCloseable {
     private void follow() {
         try {
             stream.receive();
-            if (stream.completeMillis() > completeMillis) {
+            if (stream.completeMillis() > 0) {
                 completeMillis = stream.completeMillis();
             }
         } catch (IOException | RuntimeException e) { // also a store that takes nothing more

@@ -115,8 +115,8 @@ final class LogReceiver {
             } else {
                 takeHeader();
             }
-            if (bodyLeft == 0 && bodyMillis > completeMillis) {
-                completeMillis = bodyMillis;
+            if (bodyLeft == 0 && bodyMillis > 0) {
+                completeMillis = Math.min(bodyMillis, clock.millis()); // either may be ahead
             }
         }
         received.compact();

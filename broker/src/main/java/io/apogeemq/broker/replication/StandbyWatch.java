@@ -133,7 +133,7 @@ final class StandbyWatch {
         return host.clock().millis() - follower.completeMillis() < FRESH_MILLIS;
     }
 
-    /** Store times never go back, so whatever is missing was stored and confirmed no earlier. */
+    /** Whatever is missing was confirmed no earlier, unless that time came from a clock that was ahead. */
     private long lastStoreTime() {
         MessageStore store = host.store();
         try (MappedSlice last =
@@ -141,7 +141,12 @@ final class StandbyWatch {
                         .lastRecord(store.confirmed().value())
                         .flatMap(it -> store.record(it.physicalOffset()))
                         .orElse(null)) {
-            return last == null ? 0 : SourceRecord.of(last).storeTimestamp();
+            long stored = last == null ? 0 : SourceRecord.of(last).storeTimestamp();
+            return stored == 0
+                            || stored > host.clock().millis()
+                            || store.hasClockSteppedSince(last.physicalOffset())
+                    ? 0
+                    : stored;
         }
     }
 }
