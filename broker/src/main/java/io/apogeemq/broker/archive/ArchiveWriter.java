@@ -186,7 +186,9 @@ final class ArchiveWriter {
 
     private boolean isDue(Waiting waiting) {
         return waiting.messages() * bytesPerMessage(waiting) >= objectBytes()
-                || host.clock().millis() - waiting.oldest().storeTimestamp()
+                || store.ageMillis(
+                                waiting.oldest().physicalOffset(),
+                                waiting.oldest().storeTimestamp())
                         >= maxDelay().toMillis()
                 || waiting.oldest().physicalOffset() < store.retention().holds().dueBelow();
     }

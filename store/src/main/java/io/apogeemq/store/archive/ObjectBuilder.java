@@ -6,6 +6,7 @@ import io.apogeemq.store.append.BatchCheck;
 import io.apogeemq.store.commitlog.RecordKeys;
 import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.commitlog.RecordScanner.RecordCheck;
+import io.apogeemq.store.time.Timeline;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -71,6 +72,11 @@ public final class ObjectBuilder {
      * @return false if there is no intact record of the topic; nothing has changed then
      */
     public boolean add(ByteBuffer records) {
+        return add(records, Timeline.STRAIGHT);
+    }
+
+    /** The last time of a block is never too early, since expiry goes by it. */
+    boolean add(ByteBuffer records, Timeline times) {
         int at = records.position();
         if (records.remaining() < RecordLayout.MIN_RECORD_BYTES) {
             return false;
@@ -83,6 +89,7 @@ public final class ObjectBuilder {
         int length = scanner.recordBytes();
         if (scanner.queueId() != open.queueId
                 || scanner.queueOffset() != open.endOffset
+                || times.hasStepBetween(open.lastPhysicalOffset, physicalOffset)
                 || open.length + length > BLOCK_BYTES) {
             endBlock();
         }
@@ -93,7 +100,7 @@ public final class ObjectBuilder {
         open.length += length;
         open.endOffset = scanner.queueOffset() + scanner.messages();
         open.lastPhysicalOffset = physicalOffset;
-        open.lastStoreTimestamp = scanner.storeTimestamp();
+        open.lastStoreTimestamp = times.latestTime(physicalOffset, scanner.storeTimestamp());
         plainBytes += length;
         messages += scanner.messages();
         addKeys();

@@ -11,6 +11,7 @@ import io.apogeemq.store.read.MessageReader;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import io.apogeemq.store.repair.LogRepairs;
+import io.apogeemq.store.time.Timeline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -151,8 +152,8 @@ public final class StoredQueues {
      * Stops at the limit, at a damaged record, and at one that the reader has skipped. Only a record that the reader
      * has compared with its queue entry proves that the limit is reached: the entry may be damaged.
      */
-    private static long add(
-            ReadResult.Found found, long from, Limits limits, ObjectBuilder object) {
+    private long add(ReadResult.Found found, long from, Limits limits, ObjectBuilder object) {
+        Timeline times = reader.timeline();
         long next = from;
         for (MappedSlice slice : found.slices()) {
             ByteBuffer records = slice.buffer().duplicate();
@@ -165,7 +166,7 @@ public final class StoredQueues {
                 if (slice.physicalOffset() + at >= limits.logEnd()) {
                     return next == from ? LOG_END : next;
                 }
-                if (!object.add(records)) {
+                if (!object.add(records, times)) {
                     return next;
                 }
                 next = object.endOffset();

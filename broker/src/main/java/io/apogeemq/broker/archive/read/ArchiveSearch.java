@@ -90,6 +90,9 @@ final class ArchiveSearch {
         for (int at = record.recordBytes();
                 record.storeTimestamp() < timestamp;
                 at += record.recordBytes()) {
+            if (at == block.limit()) { // stored after the clock was set back
+                return records.parse(block, 0).queueOffset();
+            }
             record = records.parse(block, at);
         }
         return record.queueOffset();

@@ -128,7 +128,7 @@ final class KeySearch {
                     await(scan(look.index));
                 }
                 searchedBackTo = look.index.firstStoreTimestamp();
-                if (searchedBackTo < query.beginTimestamp() || hasEnough()) {
+                if (look.index.lastStoreTimestamp() < query.beginTimestamp() || hasEnough()) {
                     return;
                 }
             }
@@ -136,7 +136,9 @@ final class KeySearch {
     }
 
     private boolean isTooNew(ObjectIndex index) {
-        return index.firstStoreTimestamp() > query.endTimestamp();
+        // An object from the future says nothing about those behind it.
+        return index.firstStoreTimestamp() > query.endTimestamp()
+                && index.firstStoreTimestamp() <= parts.clock.millis();
     }
 
     private Look look(long number) throws IOException {
