@@ -42,8 +42,8 @@ public interface MessageAppends {
     void publish();
 
     /**
-     * The store time that a message would get now. It never goes back, even if the system clock
-     * does.
+     * The store time that a message would get now. It goes back only if the system clock does so
+     * by more than a minute.
      */
     long now();
 

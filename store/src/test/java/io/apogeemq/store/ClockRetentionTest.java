@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What expires when the clock is wrong, and after it was corrected. */
 class ClockRetentionTest {
@@ -94,6 +96,33 @@ class ClockRetentionTest {
         jump(-YEARS);
         passHours(1);
         assertEquals(0, store.minOffset("t", 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-1, 1})
+    void expiresAtTheRightTimeWhatWasStoredWithAWrongClock(long direction) {
+        keepTopicForHours(5);
+        append(store, "t", 0, "right");
+        awaitDispatched(store);
+        jump(direction * YEARS);
+        fillAFile();
+        jump(-direction * YEARS);
+        passHours(1);
+        assertEquals(0, store.minOffset("t", 0));
+        append(store, "t", 0, "right again");
+        awaitDispatched(store);
+        close();
+        open();
+        keepTopicForHours(5);
+
+        passHours(3);
+        assertEquals(0, store.minOffset("t", 0));
+        passHours(2);
+        assertEquals(151, store.minOffset("t", 0));
+        passHours(65);
+        assertEquals(0, deletedFiles());
+        passHours(25);
+        assertEquals(1, deletedFiles());
     }
 
     private void keepTopicForHours(int hours) {

@@ -133,6 +133,22 @@ class KeyQueryTest {
     }
 
     @Test
+    void findsMessagesByTheirStoreTimesOnBothSidesOfALargeStep() {
+        ManualClock clock = new ManualClock();
+        long ahead = clock.millis();
+        long right = ahead - 8 * 3_600_000;
+        try (MessageStore store = open(config(root), clock)) {
+            append(store, "t", "", "k", "before");
+            clock.setMillis(right);
+            append(store, "t", "", "k", "after");
+            awaitIndexed(store);
+
+            assertEquals(List.of("before"), find(store, "t", "k", 64, ahead, ahead));
+            assertEquals(List.of("after"), find(store, "t", "k", 64, right, right));
+        }
+    }
+
+    @Test
     void rollsOverAndIsThereAfterARestart() throws IOException {
         try (MessageStore store = open(config(root), CLOCK)) {
             IntStream.range(0, 100)

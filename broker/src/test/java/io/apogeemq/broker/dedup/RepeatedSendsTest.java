@@ -40,6 +40,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which sends a broker takes for repeats, and what it answers. */
 class RepeatedSendsTest {
@@ -298,6 +300,26 @@ class RepeatedSendsTest {
 
         assertEquals(first.fields(), broker.call(batch(BY_ID, 0, recent)).fields());
         assertFalse(broker.call(batch(BY_ID, 0, old)).fields().containsKey("places"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-8, 8})
+    void theWindowHoldsAfterAWrongClock(int hours) {
+        Map<String, String> before = send(BY_ID, 0, "UNIQ_KEY=a");
+        broker.awaitVisible(BY_ID, 0, 1);
+        broker.skip(Duration.ofHours(hours));
+        Map<String, String> during = send(BY_ID, 0, "UNIQ_KEY=b");
+        broker.awaitVisible(BY_ID, 0, 2);
+        broker.skip(Duration.ofHours(-hours));
+
+        assertEquals(before, send(BY_ID, 0, "UNIQ_KEY=a"));
+        assertEquals(during, send(BY_ID, 0, "UNIQ_KEY=b"));
+        broker.restart();
+        assertEquals(before, send(BY_ID, 0, "UNIQ_KEY=a"));
+        assertEquals(during, send(BY_ID, 0, "UNIQ_KEY=b"));
+        assertEquals("2", send(BY_ID, 0, "UNIQ_KEY=c").get("queueOffset"));
+        broker.restartAfter(Duration.ofMinutes(11));
+        assertEquals("3", send(BY_ID, 0, "UNIQ_KEY=b").get("queueOffset"));
     }
 
     @Test

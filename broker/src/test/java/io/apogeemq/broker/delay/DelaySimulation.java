@@ -64,6 +64,8 @@ final class DelaySimulation {
     /** Small files, and a wheel that turns more than once. */
     private static final TimerConfig TIMERS = new TimerConfig(128, 52 * 10 + 16);
 
+    private static final long LARGE_STEP_MILLIS = 70_000;
+
     private final SplittableRandom random;
     private final UnaryOperator<SimulatedDisk> sabotage;
     private final boolean forgetsCopies;
@@ -81,6 +83,7 @@ final class DelaySimulation {
     private Timers timers;
     private TimerThread.Task timersTask;
     private int cuts;
+    private int largeSteps;
 
     private static final class Sent {
         private final boolean hasTime; // not a delay level
@@ -140,7 +143,7 @@ final class DelaySimulation {
                 live();
             }
             open();
-            for (int i = 0; i < 200; i++) {
+            for (int i = 0; i < 200 + largeSteps * LARGE_STEP_MILLIS / 700; i++) {
                 clock.advance(Duration.ofMillis(700));
                 consume();
             }
@@ -264,6 +267,9 @@ final class DelaySimulation {
             case 5 -> {
                 if (random.nextInt(20) == 0) {
                     clock.setMillis(clock.millis() + random.nextInt(20_000) - 10_000);
+                } else if (random.nextInt(40) == 0) {
+                    largeSteps++;
+                    clock.setMillis(clock.millis() - LARGE_STEP_MILLIS);
                 }
             }
             default -> loops.takeTurn(random);
@@ -388,7 +394,11 @@ final class DelaySimulation {
         Sent known = sent.get(id);
         if (known != null) {
             known.deliveries++;
-            require(message.storeTimestamp() >= known.due, "message " + id + " came too early");
+            // A level counts the time that has passed, whatever the clock says after a large step.
+            boolean isComparable = known.hasTime || largeSteps == 0;
+            require(
+                    !isComparable || message.storeTimestamp() >= known.due,
+                    "message " + id + " came too early");
         }
     }
 

@@ -31,6 +31,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Timers and delay levels when the clock is set, and when nothing is due for long. */
 class DeliveryClockTest {
@@ -124,6 +126,29 @@ class DeliveryClockTest {
         }
 
         assertEquals(2, store.maxOffset("Orders", 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLevelKeepsItsDelayWhenTheClockIsSetBackByHours(boolean isUndone) {
+        long step = Duration.ofHours(8).toMillis();
+        send(TopicName.SCHEDULE, Map.of(PropertyKeys.DELAY, "1"), 10);
+        assertDeliveredAfter(30, 0);
+        clock.setMillis(clock.millis() - step);
+        assertDeliveredAfter(30, 0);
+        send(TopicName.SCHEDULE, Map.of(PropertyKeys.DELAY, "1"), 10);
+        clock.setMillis(clock.millis() + (isUndone ? step : 0));
+
+        assertDeliveredAfter(59, 0);
+        assertDeliveredAfter(2, 1);
+        assertDeliveredAfter(58, 1);
+        assertDeliveredAfter(2, 2);
+    }
+
+    private void assertDeliveredAfter(int minutes, long count) {
+        clock.advance(Duration.ofMinutes(minutes));
+        loops.takeTurns(random);
+        assertEquals(count, store.maxOffset("Orders", 0));
     }
 
     @Test

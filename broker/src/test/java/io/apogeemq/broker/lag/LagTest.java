@@ -103,6 +103,20 @@ class LagTest {
     }
 
     @Test
+    void hasAnAgeAfterAClockThatWasAhead() {
+        broker.skip(Duration.ofHours(8));
+        group.fill("T", 0, 1);
+        broker.skip(Duration.ofHours(-8));
+        group.fill("T", 0, 10);
+        broker.skip(Duration.ofMinutes(90));
+
+        for (int offset : new int[] {0, 5}) {
+            group.commit("T", 0, offset);
+            assertEquals(1, group.in("T").lag().oldestAgeMillis().orElseThrow() / HOUR);
+        }
+    }
+
+    @Test
     void knowsTheOldestMessageOfAnOfflineGroupAfterARestart() {
         group.fill("T", 0, 1);
         broker.skip(Duration.ofHours(5));

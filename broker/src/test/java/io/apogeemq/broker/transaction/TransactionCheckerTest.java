@@ -91,6 +91,22 @@ class TransactionCheckerTest {
     }
 
     @Test
+    void asksAboutHalfMessagesFromBothSidesOfAClockThatWasSetBack() {
+        long right = clock.millis();
+        send("A");
+        dispatch();
+        clock.setMillis(right - Duration.ofDays(730).toMillis());
+        send("B");
+        dispatch();
+        checker.run();
+        assertEquals(2, producer.questions().size());
+
+        clock.setMillis(right + 1000);
+        checker.run();
+        assertEquals(2, halves.openCount(), "none is given up for its age");
+    }
+
+    @Test
     void forgetsAHalfMessageThatIsSentAgainAfterAQuestion() {
         long first = send("A");
         dispatch();

@@ -19,12 +19,12 @@ final class StoreTime {
     }
 
     /**
-     * Store times never go back. After the system clock was set back they run a tenth slower than
-     * real time until it has caught up, because delays are counted from them.
+     * After the system clock was set back a little, store times run a tenth slower than real time until it
+     * has caught up. After a larger step they follow it at once: {@code store.time} keeps the log in order.
      */
     long next() {
         long now = clock.millis();
-        if (now >= lastStoreTimestamp) {
+        if (now >= lastStoreTimestamp || lastStoreTimestamp - now > CommitLog.SMOOTHED_MILLIS) {
             behindSinceNanos = 0;
             lastStoreTimestamp = now;
             return now;
@@ -45,6 +45,7 @@ final class StoreTime {
 
     /** Takes over the time of a master's record. */
     void received(long storeTimestamp) {
-        lastStoreTimestamp = Math.max(lastStoreTimestamp, storeTimestamp);
+        lastStoreTimestamp = storeTimestamp;
+        behindSinceNanos = 0;
     }
 }
