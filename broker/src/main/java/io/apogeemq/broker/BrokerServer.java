@@ -354,6 +354,9 @@ public final class BrokerServer implements AutoCloseable {
             closeTerm();
         }
         isChanging = false;
+        if (next.isMaster()) { // it confirms nothing until the old master is out of the in-sync set
+            elected.ifPresent(it -> it.roles.wake());
+        }
         return 0;
     }
 

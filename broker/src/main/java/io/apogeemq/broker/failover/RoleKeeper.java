@@ -9,7 +9,6 @@ import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.AlterSyncStateSetRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
@@ -84,18 +83,17 @@ public final class RoleKeeper implements AutoCloseable {
     }
 
     /** What the controller has decided. */
-    private record Decision(MasterHeader master, SyncStateSet inSync, boolean canHandOver) {
+    private record Decision(ControllerHeartbeatResponseHeader header, SyncStateSet inSync) {
         static Optional<Decision> read(Response response) {
-            HeaderFields fields = response.fields();
-            var header = ControllerHeartbeatResponseHeader.read(fields);
-            MasterHeader master = header.master();
-            return master.masterBrokerId() == MasterHeader.NO_VALUE || response.body().length == 0
+            var header = ControllerHeartbeatResponseHeader.read(response.fields());
+            return header.master().masterBrokerId() == MasterHeader.NO_VALUE
+                            || response.body().length == 0
                     ? Optional.empty()
-                    : Optional.of(
-                            new Decision(
-                                    master,
-                                    SyncStateSet.fromJson(response.body()),
-                                    header.canHandOver()));
+                    : Optional.of(new Decision(header, SyncStateSet.fromJson(response.body())));
+        }
+
+        MasterHeader master() {
+            return header.master();
         }
     }
 
@@ -119,6 +117,7 @@ public final class RoleKeeper implements AutoCloseable {
     // confined to heartbeat
     private long id = NOT_REGISTERED;
     private boolean isRegistered;
+    private boolean isSetInherited; // this master has not reviewed the in-sync set yet
     private long dueNanos;
     private int undecidedAt =
             UNKNOWN_EPOCH; // epoch of an in-sync set that a request may still change
@@ -250,8 +249,15 @@ public final class RoleKeeper implements AutoCloseable {
                 wake();
             }
             lead(now.master(), now.inSync());
+            Optional<Slaves> slaves = broker.slaves(leadingEpoch);
+            if (slaves.isPresent()) {
+                updateInSyncSet(slaves.get(), now);
+                isSetInherited &= answered.isEmpty(); // no other answer names the absent
+            }
             answered.ifPresent(
-                    it -> handOver.onAnswer(it.canHandOver(), !others(it.inSync()).isEmpty()));
+                    it ->
+                            handOver.onAnswer(
+                                    it.header().canHandOver(), !others(it.inSync()).isEmpty()));
         } else {
             leadingEpoch = 0;
             master =
@@ -292,11 +298,12 @@ public final class RoleKeeper implements AutoCloseable {
         }
     }
 
-    private void lead(MasterHeader elected, SyncStateSet inSync) throws IOException {
+    private void lead(MasterHeader elected, SyncStateSet inSync) {
         int epoch = elected.masterEpoch();
         if (epoch != leadingEpoch) {
             handOver.onElected(leadingEpoch == 0 && master.isEmpty());
             leadingEpoch = epoch;
+            isSetInherited = true;
             master = Optional.empty();
             // An election that this log has missed may not have been clean.
             boolean isClean = elected.reason().isClean() && broker.epoch() == epoch - 1;
@@ -309,22 +316,22 @@ public final class RoleKeeper implements AutoCloseable {
                             () -> hasLease(epoch),
                             this::wake));
         }
-        Optional<Slaves> slaves = broker.slaves(epoch);
-        if (slaves.isPresent()) {
-            updateInSyncSet(slaves.get(), inSync);
-        }
     }
 
     /**
      * The master waits for joining members before the controller knows them, and for leaving ones
      * until it does. A request that failed may still be granted, until the set has a new epoch.
      */
-    private void updateInSyncSet(Slaves slaves, SyncStateSet present) throws IOException {
+    private void updateInSyncSet(Slaves slaves, Decision now) throws IOException {
+        SyncStateSet present = now.inSync();
         boolean isDecided = undecidedAt != present.syncStateSetEpoch();
         if (isDecided) {
             slaves.grant(others(present));
         }
-        Set<Long> wanted = slaves.propose();
+        Set<Long> wanted = new TreeSet<>(slaves.propose());
+        if (isSetInherited) {
+            wanted.removeAll(now.header().absent());
+        }
         if (isDecided && wanted.equals(others(present))) {
             return;
         }

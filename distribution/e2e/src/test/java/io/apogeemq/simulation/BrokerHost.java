@@ -175,6 +175,15 @@ final class BrokerHost {
         isStale = true;
     }
 
+    /** Zeroes a range of the log, at most to the end of its file. */
+    void zero(long from, long to) {
+        int position = (int) (from % LOG_FILE_BYTES);
+        disk.damage(
+                logFile(from),
+                position,
+                new byte[(int) Math.min(to - from, LOG_FILE_BYTES - position)]);
+    }
+
     boolean isStale() {
         return isStale;
     }

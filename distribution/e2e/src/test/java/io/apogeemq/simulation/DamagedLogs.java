@@ -64,10 +64,6 @@ final class DamagedLogs {
                 hits.add(draw(broker, file));
             }
         }
-        // The controller may elect a slave that has just died too, and then knows no other copy.
-        if (layout.isElected() && hits.stream().anyMatch(it -> it.broker() == promises.master())) {
-            hits.removeIf(it -> it.broker() != promises.master() && it.file() == newest);
-        }
         if (hits.size() == brokers.size()
                 && hits.stream().anyMatch(one -> hits.stream().allMatch(one::touches))) {
             hits.remove(time.random().nextInt(hits.size()));

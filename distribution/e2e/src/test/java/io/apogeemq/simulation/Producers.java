@@ -159,6 +159,11 @@ final class Producers {
             all.put(PropertyKeys.SHARDING_KEY, keyOf(name));
         }
         int sysFlag = kind.isHalf() ? TransactionType.PREPARED.bits() : 0;
+        return request(process.millis(), sysFlag, all, name + "x".repeat((int) time.upTo(3000)));
+    }
+
+    static RemotingCommand request(
+            long bornMillis, int sysFlag, MessageProperties.Builder properties, String body) {
         SendMessageRequestHeader header =
                 new SendMessageRequestHeader(
                         GROUP,
@@ -167,17 +172,16 @@ final class Producers {
                         1,
                         0,
                         sysFlag,
-                        process.millis(),
+                        bornMillis,
                         0,
                         0,
                         false,
                         SendMessageRequestHeader.NO_LIMIT,
                         false,
                         BrokerHost.NAME);
-        String body = name + "x".repeat((int) time.upTo(3000));
         return RemotingCommand.request(
                 RequestCode.SEND_MESSAGE_V2,
-                header.asV2(all.build().encode()),
+                header.asV2(properties.build().encode()),
                 body.getBytes(StandardCharsets.US_ASCII));
     }
 

@@ -110,10 +110,7 @@ final class StaleStores {
             brokers.forEach(it -> it.kill(time.random().nextLong(LONGEST)));
         }
         time.sleep(MOMENT);
-        // If it was elected alone while all died, the group rightly waits for its store.
-        if (!layout.isElected() || !promises.keepers().equals(List.of(victim))) {
-            victim.replaceDisk(stale);
-        }
+        victim.replaceDisk(stale);
         time.sleep(LONGEST + 2 * Timeline.SECOND);
     }
 

@@ -8,6 +8,8 @@ import io.apogeemq.namesrv.controller.model.LiveMember.Condition;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Room;
+import io.apogeemq.remoting.protocol.controller.ElectionReason;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -94,6 +96,45 @@ final class Candidates {
         SortedSet<Long> harmless = new TreeSet<>(stopped);
         harmless.addAll(outdated);
         return new ElectMaster(group.name(), wanted, allowsUnclean, live, harmless);
+    }
+
+    /**
+     * The same election, in which no member leaves the in-sync set. The winner may be dead too, and
+     * return without the end of its log. So it removes the others itself, once that log is flushed.
+     *
+     * <p>The command names the winner and lists the absent members as RECOVERING. Controllers of
+     * every release keep such members.
+     *
+     * @param elected the group after that election
+     */
+    ElectMaster keepingTheSet(ElectMaster election, BrokerGroup elected) {
+        SortedSet<Long> dropped = new TreeSet<>(group.inSync());
+        dropped.removeAll(elected.inSync());
+        dropped.removeAll(outdated);
+        boolean waitsForThem =
+                live.stream().anyMatch(it -> it.id() == elected.master() && it.waitsForInSyncSet());
+        if (dropped.isEmpty() || !waitsForThem || !elected.reason().isClean()) {
+            return election;
+        }
+        List<LiveMember> members = new ArrayList<>(election.live());
+        members.removeIf(it -> dropped.contains(it.id()));
+        dropped.forEach(id -> members.add(new LiveMember(id, 0, 0, 0, Condition.RECOVERING, true)));
+        return new ElectMaster(
+                group.name(), elected.master(), false, members, new TreeSet<>(), elected.reason());
+    }
+
+    /** The members of the in-sync set that a new master need not give time to connect. */
+    SortedSet<Long> absent() {
+        SortedSet<Long> absent = new TreeSet<>(group.inSync());
+        for (LiveMember member : live) {
+            boolean hasHandedOver =
+                    group.reason() == ElectionReason.MASTER_LEFT
+                            && rooms.get(member.id()) == Room.SHORT;
+            if (member.condition() != Condition.LEAVING && !hasHandedOver) {
+                absent.remove(member.id());
+            }
+        }
+        return absent;
     }
 
     private Condition condition(LiveMember member) {

@@ -15,6 +15,7 @@ import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.ApplyBrokerIdRequestHeader;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatResponseHeader;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
@@ -49,6 +50,9 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
 
     /** Number of elections under way, by broker name. */
     private final Map<String, Integer> running = new ConcurrentHashMap<>();
+
+    /** The election of the best member that is under way, by broker name. */
+    private final Map<String, CompletableFuture<Answer>> automatic = new ConcurrentHashMap<>();
 
     /** Why nobody could be elected, by broker name. */
     private final Map<String, String> withoutMaster = new ConcurrentHashMap<>();
@@ -150,7 +154,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
         if (group.hasMaster() && !heartbeats.isAlive(group.name(), group.master())) {
             checkProcess(group);
         }
-        run(group, this::best);
+        runOrJoin(group);
     }
 
     private void checkProcess(BrokerGroup group) {
@@ -167,7 +171,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
 
     /** Elects the best broker, unless there is a master. */
     CompletableFuture<Answer> electBest(BrokerGroup group) {
-        return confirmed(run(group, this::best));
+        return confirmed(runOrJoin(group));
     }
 
     /** Elects the broker that an operator has chosen. Blocks while ports are checked. */
@@ -224,9 +228,13 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
         }
     }
 
-    /** Whether the master would be replaced if it ran short of disk space. */
-    boolean canHandOver(BrokerGroup group) {
-        return candidates(group).canTakeOverFrom(group.master());
+    /** What a heartbeat learns about the master, and about those that could replace it. */
+    ControllerHeartbeatResponseHeader outlook(BrokerGroup group) {
+        Candidates candidates = candidates(group);
+        return new ControllerHeartbeatResponseHeader(
+                GroupAnswers.master(group),
+                candidates.canTakeOverFrom(group.master()),
+                candidates.absent());
     }
 
     private Candidates candidates(BrokerGroup group) {
@@ -235,6 +243,25 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
 
     private ElectMaster best(Candidates candidates) {
         return candidates.best(allowsUnclean.getAsBoolean());
+    }
+
+    /** One at a time: the command may name its winner, so a second one could replace the first. */
+    private CompletableFuture<Answer> runOrJoin(BrokerGroup group) {
+        CompletableFuture<CompletableFuture<Answer>> begun = new CompletableFuture<>();
+        CompletableFuture<Answer> election =
+                begun.thenCompose(it -> it)
+                        .whenComplete((answer, failure) -> automatic.remove(group.name()));
+        CompletableFuture<Answer> earlier = automatic.putIfAbsent(group.name(), election);
+        if (earlier != null) {
+            return earlier;
+        }
+        try {
+            begun.complete(run(group, this::best));
+        } catch (RuntimeException e) {
+            begun.completeExceptionally(e);
+            throw e;
+        }
+        return election;
     }
 
     /** Marks the election as running until it is decided or has failed. */
@@ -270,7 +297,8 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
         ElectMaster election = plan.apply(candidates);
         Answer expected = state.apply(election).answer();
         return (expected.isSuccess()
-                        ? raft.submit(election)
+                        ? raft.submit(
+                                candidates.keepingTheSet(election, expected.group().orElseThrow()))
                         : CompletableFuture.completedFuture(expected))
                 .thenApply(candidates::explain);
     }

@@ -17,7 +17,6 @@ import io.apogeemq.remoting.protocol.controller.ApplyBrokerIdRequestHeader;
 import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
 import io.apogeemq.remoting.protocol.controller.CleanBrokerDataRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
-import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatResponseHeader;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.GetReplicaInfoRequestHeader;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
@@ -99,9 +98,7 @@ final class GroupProcessor {
                         return;
                     }
                     reply.succeed(
-                            new ControllerHeartbeatResponseHeader(
-                                    GroupAnswers.master(group.get()),
-                                    elections.canHandOver(group.get())),
+                            elections.outlook(group.get()),
                             GroupAnswers.inSync(group.get()).toJson());
                 });
     }

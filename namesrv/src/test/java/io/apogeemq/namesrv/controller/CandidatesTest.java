@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.namesrv.FakeConnection;
+import io.apogeemq.namesrv.controller.model.Answer;
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.namesrv.controller.model.Command;
 import io.apogeemq.namesrv.controller.model.ControllerState;
+import io.apogeemq.namesrv.controller.model.ElectMaster;
 import io.apogeemq.namesrv.controller.model.RegisterBroker;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
@@ -41,7 +43,8 @@ class CandidatesTest {
 
         report(3, 8, Condition.READY, Room.AMPLE);
         assertEquals(3, elect());
-        assertEquals(Set.of(2L, 3L), group().inSync());
+        assertEquals(Set.of(1L, 2L, 3L), group().inSync());
+        assertEquals(Set.of(1L), candidates().absent());
         assertEquals(ElectionReason.MASTER_LEFT, group().reason());
     }
 
@@ -91,11 +94,58 @@ class CandidatesTest {
         assertEquals(7, GroupAnswers.history(group(), 2, heartbeats).generation());
     }
 
+    @Test
+    void aControllerThatIgnoresTheCauseKeepsTheFailedMasterToo() {
+        heartbeats.checkEnd("a", 1, () -> true);
+        report(2, 9, Condition.READY, Room.AMPLE);
+        String entry = new String(election().toJson(), StandardCharsets.UTF_8);
+        BrokerGroup ofEarlierRelease = replayed(entry.replace("cause", "ignored"));
+
+        assertEquals(2, elect());
+
+        assertEquals(ElectionReason.MASTER_FAILED, group().reason());
+        assertEquals(Set.of(1L, 2L, 3L), group().inSync());
+        assertEquals(Set.of(1L, 3L), candidates().absent());
+        assertEquals(
+                group().toString().replace("MASTER_FAILED", "OPERATOR"),
+                ofEarlierRelease.toString());
+    }
+
+    @Test
+    void anElectionInAnOldLogStillDropsTheFailedMaster() {
+        BrokerGroup after =
+                replayed(
+                        """
+                        {"allowsUnclean":false,"brokerName":"a","live":[{"condition":"READY","epoch":1,"id":2,"maxOffset":9,
+                        "priority":0,"waitsForInSyncSet":true}],"stopped":[],"type":"electMaster","wanted":-1}
+                        """);
+
+        assertEquals(Set.of(2L), after.inSync());
+        assertEquals(ElectionReason.MASTER_FAILED, after.reason());
+    }
+
+    @Test
+    void aBrokerOfRocketMqBeginsAlone() {
+        heartbeats.checkEnd("a", 1, () -> true);
+        report(2, 9, Condition.READY, Room.TIGHT, false);
+
+        assertEquals(2, elect());
+        assertEquals(Set.of(2L), group().inSync());
+    }
+
+    private BrokerGroup replayed(String entry) {
+        return state.apply(Command.read(WireJson.object(entry))).answer().group().orElseThrow();
+    }
+
     private void report(long id, long logEnd, Condition condition, Room room) {
+        report(id, logEnd, condition, room, true);
+    }
+
+    private void report(long id, long logEnd, Condition condition, Room room, boolean isOurs) {
         var broker =
                 new BrokerHeartbeatRequestHeader("c", "h:" + id, "a", id, 1, logEnd, 0, 1500, 0);
         heartbeats.onHeartbeat(
-                new ControllerHeartbeatRequestHeader(broker, condition, true, room, Set.of()),
+                new ControllerHeartbeatRequestHeader(broker, condition, isOurs, room, Set.of()),
                 new FakeConnection());
     }
 
@@ -105,8 +155,16 @@ class CandidatesTest {
     }
 
     private long elect() {
-        apply(candidates().best(true));
+        apply(election());
         return group().master();
+    }
+
+    private ElectMaster election() {
+        ElectMaster best = candidates().best(true);
+        Answer expected = state.apply(best).answer();
+        return expected.isSuccess()
+                ? candidates().keepingTheSet(best, expected.group().orElseThrow())
+                : best;
     }
 
     private void apply(Command command) {

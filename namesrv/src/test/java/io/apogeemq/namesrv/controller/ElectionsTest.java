@@ -15,11 +15,16 @@ import io.apogeemq.namesrv.controller.raft.Consensus;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Room;
+import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,6 +81,27 @@ class ElectionsTest {
         assertThrows(IllegalStateException.class, () -> elections.electBest(group));
 
         assertFalse(elections.isRunning("a"));
+    }
+
+    @Test
+    void requestsDuringAnElectionShareItsOutcome() {
+        uncommitted.remove(0).run();
+        var broker =
+                new BrokerHeartbeatRequestHeader("c", "127.0.0.1:1", "a", 1, 1, 9, 9, 600_000, 0);
+        heartbeats.onHeartbeat(
+                new ControllerHeartbeatRequestHeader(
+                        broker, Condition.READY, true, Room.AMPLE, Set.of()),
+                new FakeConnection());
+
+        CompletableFuture<Answer> first = elections.electBest(group());
+        CompletableFuture<Answer> second = elections.electBest(group());
+        assertEquals(1, uncommitted.size());
+        uncommitted.remove(0).run();
+
+        assertEquals(first.join(), second.join());
+        assertEquals(
+                ResponseCode.CONTROLLER_MASTER_STILL_EXIST,
+                elections.electBest(group()).join().code());
     }
 
     private void assertNotElectedBy(CompletableFuture<Answer> election) {

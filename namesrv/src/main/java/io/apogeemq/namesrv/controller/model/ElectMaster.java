@@ -25,13 +25,16 @@ import java.util.TreeSet;
  * @param wanted the broker that an operator names; {@link BrokerGroup#NO_BROKER} for the best one
  * @param live all members that are alive
  * @param stopped members whose processes have ended for certain
+ * @param cause why the controller itself has chosen the wanted broker; else {@link
+ *     ElectionReason#OPERATOR}
  */
 public record ElectMaster(
         String brokerName,
         long wanted,
         boolean allowsUnclean,
         List<LiveMember> live,
-        SortedSet<Long> stopped)
+        SortedSet<Long> stopped,
+        ElectionReason cause)
         implements Command {
     static final String TYPE = "electMaster";
 
@@ -49,6 +52,15 @@ public record ElectMaster(
         requireNonNull(brokerName, "brokerName");
         live = List.copyOf(live);
         stopped = Collections.unmodifiableSortedSet(new TreeSet<>(stopped));
+    }
+
+    public ElectMaster(
+            String brokerName,
+            long wanted,
+            boolean allowsUnclean,
+            List<LiveMember> live,
+            SortedSet<Long> stopped) {
+        this(brokerName, wanted, allowsUnclean, live, stopped, ElectionReason.OPERATOR);
     }
 
     @Override
@@ -169,7 +181,7 @@ public record ElectMaster(
         boolean isInSync = group.inSync().contains(best.id());
         boolean isReady = best.condition() == Condition.READY;
         if (wanted != BrokerGroup.NO_BROKER) {
-            return isInSync && isReady ? ElectionReason.OPERATOR : ElectionReason.FORCED;
+            return isInSync && isReady ? cause : ElectionReason.FORCED;
         }
         if (!isInSync) {
             return group.epoch() == 0 ? ElectionReason.FIRST : ElectionReason.UNCLEAN;
@@ -205,7 +217,8 @@ public record ElectMaster(
                 in.requireLong("wanted"),
                 in.booleanOr("allowsUnclean", false),
                 in.arrayOrEmpty("live").toObjects(LiveMember::read),
-                ChangeInSyncSet.ids(in, "stopped"));
+                ChangeInSyncSet.ids(in, "stopped"),
+                ElectionReason.named(in.stringOr("cause", ElectionReason.OPERATOR.name())));
     }
 
     @Override
@@ -213,6 +226,7 @@ public record ElectMaster(
         out.beginObject()
                 .member("allowsUnclean", allowsUnclean)
                 .member("brokerName", brokerName)
+                .member("cause", cause.wireName())
                 .objects("live", live)
                 .integers("stopped", stopped)
                 .member("type", TYPE)

@@ -75,7 +75,7 @@ public record ControllerHeartbeatRequestHeader(
                 .orElse(Room.TIGHT);
     }
 
-    private static Set<Long> ids(String separated) {
+    static Set<Long> ids(String separated) {
         return ID.matcher(separated)
                 .results()
                 .limit(MAX_IDS)
@@ -102,13 +102,14 @@ public record ControllerHeartbeatRequestHeader(
         out.put("condition", condition == Condition.READY ? null : condition.name());
         out.put("waitsForSyncStateSet", waitsForSyncStateSet);
         out.put("room", room == Room.TIGHT ? null : room.name());
-        if (!eligible.isEmpty()) {
+        putIds(out, "eligible", eligible);
+    }
+
+    static void putIds(HeaderWriter out, String name, Set<Long> ids) {
+        if (!ids.isEmpty()) {
             out.put(
-                    "eligible",
-                    eligible.stream()
-                            .sorted()
-                            .map(String::valueOf)
-                            .collect(Collectors.joining(";")));
+                    name,
+                    ids.stream().sorted().map(String::valueOf).collect(Collectors.joining(";")));
         }
     }
 }

@@ -3,22 +3,27 @@ package io.apogeemq.remoting.protocol.controller;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
+import java.util.Set;
 
 /**
  * Header of a controller's reply to BROKER_HEARTBEAT (904).
  *
  * @param canHandOver whether another member would take over if the master ran short of disk space
+ * @param absent members of the in-sync set that are silent or have given up
  */
-public record ControllerHeartbeatResponseHeader(MasterHeader master, boolean canHandOver)
-        implements CommandHeader {
+public record ControllerHeartbeatResponseHeader(
+        MasterHeader master, boolean canHandOver, Set<Long> absent) implements CommandHeader {
     public static ControllerHeartbeatResponseHeader read(HeaderFields in) {
         return new ControllerHeartbeatResponseHeader(
-                MasterHeader.read(in), in.booleanOr("canHandOver", false));
+                MasterHeader.read(in),
+                in.booleanOr("canHandOver", false),
+                ControllerHeartbeatRequestHeader.ids(in.stringOr("absent", "")));
     }
 
     @Override
     public void write(HeaderWriter out) {
         master.write(out);
         out.put("canHandOver", canHandOver);
+        ControllerHeartbeatRequestHeader.putIds(out, "absent", absent);
     }
 }

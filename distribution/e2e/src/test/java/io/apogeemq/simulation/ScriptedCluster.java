@@ -1,0 +1,159 @@
+package io.apogeemq.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.namesrv.controller.model.BrokerGroup;
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * One replica set with a producer and a consumer, in which nothing happens but what a test does. The
+ * seed only chooses latencies. {@code -Dcrash.seed} chooses another, and prints the logs of all servers.
+ */
+final class ScriptedCluster {
+    /** A broker stays down, or a network stays cut, until the test ends that. */
+    static final long FOR_GOOD = 10_000 * Timeline.SECOND;
+
+    private static final long PATIENCE = 20 * Timeline.SECOND;
+
+    final Timeline time;
+    final List<BrokerHost> brokers = new ArrayList<>();
+    private final Network network;
+    private final Layout layout;
+    private final ControllerGroup controllers;
+    private final SimulatedProcess process;
+    private final Caller client;
+    private final Operator operator;
+    private int sent;
+
+    private ScriptedCluster(Timeline time, Layout layout) {
+        this.time = time;
+        this.layout = layout;
+        this.network = new Network(time);
+        for (int number = 1; number <= layout.brokers(); number++) {
+            brokers.add(new BrokerHost(time, network, layout, number));
+        }
+        this.controllers =
+                new ControllerGroup(
+                        time, network, layout.kind() == Layout.Kind.ELECTED_UNCLEANLY, group -> {});
+        this.process = new SimulatedProcess(time, network, "127.0.4.1");
+        this.client = process.client();
+        this.operator =
+                new Operator(process, brokers, controllers, new Promises(time, layout, brokers));
+    }
+
+    static void play(Layout.Kind kind, int brokers, Consumer<ScriptedCluster> script) {
+        play(new Layout(kind, brokers, 1, false, false, false), script);
+    }
+
+    /** The script begins when the first broker is the master, and the others are in sync. */
+    static void play(Layout layout, Consumer<ScriptedCluster> script) {
+        Timeline time = new Timeline(Long.getLong("crash.seed", 1));
+        SimulationLog output = new SimulationLog(time, Long.getLong("crash.seed") != null);
+        ScriptedCluster cluster = new ScriptedCluster(time, layout);
+        try {
+            time.run(
+                    () -> {
+                        cluster.start();
+                        script.accept(cluster);
+                    });
+        } catch (CompletionException e) {
+            throw new AssertionError(
+                    "seed " + time.seed() + ": " + e.getCause().getMessage(), e.getCause());
+        } finally {
+            output.close();
+        }
+    }
+
+    private void start() {
+        new NameServer().start(new SimulatedProcess(time, network, NameServer.HOST));
+        controllers.restart(0);
+        brokers.get(0).start();
+        pass(2);
+        brokers.stream().skip(1).forEach(BrokerHost::start);
+        await("all are in sync", () -> operator.slavesInSync() == layout.brokers() - 1);
+    }
+
+    void pass(int seconds) {
+        time.sleep(seconds * Timeline.SECOND);
+    }
+
+    void await(String what, BooleanSupplier holds) {
+        long deadline = time.now() + PATIENCE;
+        while (!holds.getAsBoolean()) {
+            assertTrue(time.now() < deadline, "waited in vain until " + what);
+            time.sleep(20 * Timeline.MILLISECOND);
+        }
+    }
+
+    // ---- the controllers
+
+    BrokerGroup group() {
+        return controllers.group().orElseThrow();
+    }
+
+    boolean isElected(BrokerHost broker) {
+        return group().address(group().master()).equals(broker.address());
+    }
+
+    void tellController(int code, CommandHeader header) {
+        RemotingCommand response =
+                call(
+                                controllers.leaderAddress().orElseThrow(),
+                                RemotingCommand.request(code, header))
+                        .orElseThrow();
+        assertEquals(ResponseCode.SUCCESS, response.code(), response.remark());
+    }
+
+    // ---- clients
+
+    /** Sends until so many messages are acknowledged, and returns their physical offsets. */
+    List<Long> send(BrokerHost broker, int count) {
+        List<Long> offsets = new ArrayList<>();
+        while (offsets.size() < count) {
+            await(broker + " takes a message", () -> trySend(broker).map(offsets::add).isPresent());
+        }
+        return offsets;
+    }
+
+    /** Returns the physical offset of the message, if it is acknowledged within a second. */
+    Optional<Long> trySend(BrokerHost broker) {
+        String name = "P" + (100_000 + sent++);
+        return call(
+                        broker.address(),
+                        Producers.request(
+                                process.millis(),
+                                0,
+                                MessageProperties.builder().put("UNIQ_KEY", name),
+                                name))
+                .filter(it -> it.code() == ResponseCode.SUCCESS)
+                .map(it -> Long.parseLong(it.fields().requireString("msgId").substring(16), 16));
+    }
+
+    /** The names of all messages that a broker shows. */
+    List<String> queue(BrokerHost broker) {
+        return operator.queue(broker, 0);
+    }
+
+    void awaitMessages(BrokerHost broker, int count) {
+        await(broker + " shows " + count + " messages", () -> queue(broker).size() == count);
+    }
+
+    private Optional<RemotingCommand> call(String address, RemotingCommand request) {
+        return Optional.ofNullable(
+                process.await(
+                        client.call(address, request, Duration.ofSeconds(1))
+                                .exceptionally(failure -> null)));
+    }
+}
