@@ -13,8 +13,11 @@ import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
+import io.apogeemq.remoting.protocol.pull.PullMessageRequestHeader;
+import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.read.ReadResult;
 import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Redirects consumers that are ahead of the log after a power cut. Under ASYNC_FLUSH a queue may
  * then end before an offset that a running consumer has reached. New messages get the lost offsets,
- * and the consumer would skip them. A log whose last records are damaged has the same effect.
+ * and the consumer would skip them. Whatever else shortens a queue has the same effect.
  *
  * <p>For a day the broker therefore remembers where each queue ended at start. A client that starts
  * reading beyond that end must have got the offset from this process: from a committed offset or an
@@ -67,8 +70,8 @@ public final class LogTruncation {
     /** So many messages of a queue may have been in flight when their master was replaced. */
     private static final int UNCONFIRMED_SPAN = 10_000;
 
-    /** A power cut loses fewer messages per queue, so no consumer is further ahead. */
-    private static final long MAX_LOST = 1_000_000;
+    /** No queue was ever so long. A client that asks for more only wants to find the end. */
+    private static final long MAX_LOST = 1L << 48;
 
     private static final int MAX_READERS = 100_000; // some 20 MB; as many for light queues
 
@@ -273,6 +276,22 @@ public final class LogTruncation {
     }
 
     /**
+     * Where a consumer continues that has consumed more than its queue has, or {@link
+     * ConsumerOffsets#NO_OFFSET} for any other. This needs no watch: if a whole store was replaced,
+     * only its consumers know of the loss.
+     */
+    public long redirectBeyondEnd(PullMessageRequestHeader pull, ReadResult.OutOfRange queue) {
+        if (!PullSysFlag.has(pull.sysFlag(), PullSysFlag.COMMIT_OFFSET)
+                || Math.min(pull.commitOffset(), pull.queueOffset()) <= queue.maxOffset()) {
+            return ConsumerOffsets.NO_OFFSET;
+        }
+        long committed = offsets.committed(pull.consumerGroup(), pull.topic(), pull.queueId());
+        long target = Math.min(Math.max(committed, queue.minOffset()), queue.maxOffset());
+        logRedirect(pull.consumerGroup(), pull.topic(), pull.queueId(), pull.queueOffset(), target);
+        return target;
+    }
+
+    /**
      * Whether a commit includes lost messages, because the client has not followed its redirect
      * yet. Hot.
      */
@@ -403,7 +422,7 @@ public final class LogTruncation {
         long suppressed = redirects.pass();
         if (suppressed != LogThrottle.SUPPRESSED) {
             log.info(
-                    "redirecting a consumer that is ahead of the log after a power cut group={} topic={}"
+                    "redirecting a consumer that is ahead of the log group={} topic={}"
                             + " queueId={} from={} to={} suppressed={}",
                     group,
                     topic,

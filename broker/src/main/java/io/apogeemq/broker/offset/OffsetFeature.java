@@ -78,7 +78,7 @@ public final class OffsetFeature {
         committed = COMMITTED.in(host, () -> new ConsumerOffsets(store::nextOffset));
         table = TABLE.in(host, () -> openTable(host, state.journal(), topics, groups));
         consumers = groups.consumers();
-        truncation = openTruncation(host, takeover, groups);
+        truncation = openTruncation(host, takeover, topics);
 
         host.every(EXPIRY_INTERVAL, "truncation-expiry", truncation::expire);
 
@@ -296,16 +296,25 @@ public final class OffsetFeature {
         return known;
     }
 
-    private LogTruncation openTruncation(FeatureHost host, Takeover takeover, GroupFeature groups) {
+    private LogTruncation openTruncation(FeatureHost host, Takeover takeover, TopicFeature topics) {
         MessageStore store = host.store();
+        var lastEnd = new LastLogEnd(store, host.configDir());
+        boolean hasShrunk =
+                !host.hasPredecessor()
+                        && (lastEnd.takeLoss()
+                                || table.isAheadOfStore(
+                                        it -> topics.configs().find(it).isPresent()));
+        if (host.isMaster()) {
+            host.onStop("log end", lastEnd::save);
+        }
         var opened =
                 LogTruncation.open(
                         store.smallFiles(),
                         host.configDir(),
                         store,
                         committed,
-                        groups.consumers(),
-                        takeover.mayBeShort(),
+                        consumers,
+                        takeover.mayBeShort() || (hasShrunk && host.isMaster()),
                         host.clock());
         return takeover.distrustsCrashes() && store.hadCrashed()
                 ? opened.afterCrash(store)

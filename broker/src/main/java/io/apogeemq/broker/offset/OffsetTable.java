@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -117,6 +118,17 @@ public final class OffsetTable implements StateTable {
             offsets.recorded(rows);
         }
         return isRecorded;
+    }
+
+    /** Whether a group had consumed more of a topic than the store has. Call when the table has just been loaded. */
+    boolean isAheadOfStore(Predicate<String> isTopic) {
+        return corrections.stream().anyMatch(it -> isTopic.test(it.topic()) && isInForce(it));
+    }
+
+    /** The replay may have removed the offset again, with its topic. */
+    private boolean isInForce(OffsetCorrection moved) {
+        return offsets.committed(moved.group(), moved.topic(), moved.queueId())
+                == moved.corrected();
     }
 
     /** Puts an offset into the next batch, though it has not changed. */

@@ -282,6 +282,14 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
             }
         } else if (isSlave && mayBeArchived(pull, result)) {
             putOff(pull); // only the master may tell a consumer to skip
+        } else if (result instanceof ReadResult.OutOfRange range) {
+            long target = truncation.redirectBeyondEnd(pull.header(), range);
+            pull.reply()
+                    .send(
+                            target == ConsumerOffsets.NO_OFFSET
+                                    ? PullReply.nothing(pull, range)
+                                    : PullReply.reset(
+                                            pull, target, range.minOffset(), range.maxOffset()));
         } else if (!isAtEnd(pull, result)) {
             pull.reply().send(PullReply.nothing(pull, result));
         } else if (mayWait && wantsToWait(pull)) {

@@ -169,6 +169,30 @@ class LogTruncationTest {
         }
     }
 
+    @Test
+    void redirectsAConsumerOfALongQueueThatWasEmptied() {
+        LogTruncation truncation = ofAnEmptyLog(new ManualClock());
+
+        assertEquals(0, truncation.redirect("CG", "T", 0, 5_000_000_000L, new FakeConnection(1)));
+    }
+
+    @Test
+    void redirectsWhenOnlyACommittedOffsetShowsThatTheQueueWasLonger() throws IOException {
+        try (BrokerFixture broker = new BrokerFixture(after)) {
+            broker.createTopic("T", 1, 6);
+        }
+        Files.writeString(
+                BrokerFixture.config(after).configDir().resolve("consumerOffset.json"),
+                "{\"offsetTable\":{\"T@CG\":{0:9}}}");
+
+        try (BrokerFixture broker = new BrokerFixture(after)) {
+            broker.send("T", 0);
+            broker.awaitVisible("T", 0, 1);
+
+            assertEquals(0, broker.pull("T", 0, REACHED).number("nextBeginOffset"));
+        }
+    }
+
     /** Otherwise they would be redirected again and again. */
     @Test
     void letsConsumersGoOnWhenTheyAreTooManyToRemember() {

@@ -4,15 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -35,6 +39,8 @@ final class ScriptedCluster {
     private final SimulatedProcess process;
     private final Caller client;
     private final Operator operator;
+    private final Set<String> received = new HashSet<>();
+    private long offset; // of the consumer
     private int sent;
 
     private ScriptedCluster(Timeline time, Layout layout) {
@@ -139,6 +145,35 @@ final class ScriptedCluster {
                                 name))
                 .filter(it -> it.code() == ResponseCode.SUCCESS)
                 .map(it -> Long.parseLong(it.fields().requireString("msgId").substring(16), 16));
+    }
+
+    /** The consumer pulls a few times, enough to follow a redirect and commit all. */
+    void consume(BrokerHost broker) {
+        consume(broker, PullSysFlag.COMMIT_OFFSET);
+    }
+
+    void consume(BrokerHost broker, int flags) {
+        for (int i = 0; i < 5; i++) {
+            call(
+                            broker.address(),
+                            Reader.request(Reader.GROUP, offset, PullSysFlag.SUSPEND | flags))
+                    .ifPresent(this::take);
+        }
+    }
+
+    private void take(RemotingCommand response) {
+        RecordDecoder.decodeAll(response.bodyBytes())
+                .forEach(it -> received.add(Reader.nameOf(it)));
+        offset = response.fields().longOr("nextBeginOffset", offset);
+    }
+
+    /** The broker has so many messages, and the consumer has got each of them. */
+    void assertConsumed(BrokerHost broker, int count) {
+        awaitMessages(broker, count);
+        assertEquals(
+                List.of(),
+                queue(broker).stream().filter(it -> !received.contains(it)).toList(),
+                "skipped");
     }
 
     /** The names of all messages that a broker shows. */
