@@ -151,7 +151,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             stats,
                             this::registered);
             var groups = new GroupFeature(host, state, topics, config.send().delayLevels());
-            var offsets = new OffsetFeature(host, state, takeover, topics, groups);
+            var offsets = new OffsetFeature(host, state, leadership, takeover, topics, groups);
             Takeover.complete(host);
             new ElderGroupsFeature(host, state, topics, offsets);
             var repair = new RepairFeature(host, store, stats, offsets);

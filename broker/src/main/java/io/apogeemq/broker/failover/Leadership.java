@@ -13,6 +13,7 @@ import java.util.function.BooleanSupplier;
  *     waiting for them
  * @param isCurrent whether the controller has named this master recently: needed to acknowledge
  *     messages that no other member has
+ * @param hasUncleanRival whether the controller may elect a member that is not in sync
  * @param onChange to be called when a slave joins or leaves
  */
 public record Leadership(
@@ -21,10 +22,18 @@ public record Leadership(
         boolean isClean,
         Set<Long> others,
         BooleanSupplier isCurrent,
+        BooleanSupplier hasUncleanRival,
         Runnable onChange) {
     /** The configuration makes this broker the master. */
     public static final Leadership CONFIGURED =
-            new Leadership(0, "its configuration says so", false, Set.of(), () -> true, () -> {});
+            new Leadership(
+                    0,
+                    "its configuration says so",
+                    false,
+                    Set.of(),
+                    () -> true,
+                    () -> false,
+                    () -> {});
 
     public Leadership {
         others = Set.copyOf(others);
@@ -32,12 +41,17 @@ public record Leadership(
 
     /** The same, with another listener. */
     public Leadership telling(Runnable listener) {
-        return new Leadership(epoch, reason, isClean, others, isCurrent, listener);
+        return new Leadership(epoch, reason, isClean, others, isCurrent, hasUncleanRival, listener);
     }
 
     /** The same epoch in a new term, which must wait for the members that the last one waited for. */
     public Leadership continued(Set<Long> awaited, boolean hasAll) {
-        return new Leadership(epoch, reason, hasAll, awaited, isCurrent, onChange);
+        return new Leadership(epoch, reason, hasAll, awaited, isCurrent, hasUncleanRival, onChange);
+    }
+
+    /** Whether another master may have other messages at offsets that this one has confirmed. Hot. */
+    public boolean mayBeReplacedUncleanly() {
+        return hasUncleanRival.getAsBoolean() && !isCurrent.getAsBoolean();
     }
 
     /** Whether a controller has elected this master. */

@@ -112,12 +112,14 @@ public final class RoleKeeper implements AutoCloseable {
     // written by: heartbeat
     private volatile Optional<Master> master = Optional.empty();
     private volatile int leadingEpoch; // 0: a slave
+    private volatile boolean hasUncleanRival;
     private volatile long leaseFromNanos; // when the last heartbeat was sent that named this master
 
     // confined to heartbeat
     private long id = NOT_REGISTERED;
     private boolean isRegistered;
     private boolean isSetInherited; // this master has not reviewed the in-sync set yet
+    private Set<Long> uncleanCandidates = Set.of();
     private long dueNanos;
     private int undecidedAt =
             UNKNOWN_EPOCH; // epoch of an in-sync set that a request may still change
@@ -245,6 +247,8 @@ public final class RoleKeeper implements AutoCloseable {
         if (now.master().masterBrokerId() == id) {
             if (answered.isPresent()) { // other answers are given also while an election runs
                 leaseFromNanos = sent;
+                uncleanCandidates = now.header().uncleanCandidates();
+                hasUncleanRival = !now.inSync().syncStateSet().containsAll(uncleanCandidates);
             } else if (now.master().masterEpoch() != leadingEpoch) {
                 wake();
             }
@@ -314,6 +318,7 @@ public final class RoleKeeper implements AutoCloseable {
                             isClean,
                             others(inSync),
                             () -> hasLease(epoch),
+                            () -> hasUncleanRival,
                             this::wake));
         }
     }
@@ -359,6 +364,9 @@ public final class RoleKeeper implements AutoCloseable {
     private SyncStateSet askFor(Set<Long> slaves, SyncStateSet present) throws IOException {
         Set<Long> members = new TreeSet<>(slaves);
         members.add(id);
+        hasUncleanRival =
+                !members.containsAll(uncleanCandidates)
+                        || !present.syncStateSet().containsAll(uncleanCandidates);
         Response granted =
                 controller.call(
                         RequestCode.CONTROLLER_ALTER_SYNC_STATE_SET,

@@ -2,6 +2,7 @@ package io.apogeemq.broker.offset;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.common.group.ConsumeFrom;
@@ -10,7 +11,7 @@ import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.pull.PullMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import io.apogeemq.remoting.transport.Connection;
-import java.util.function.BooleanSupplier;
+import io.apogeemq.store.MessageReads;
 
 /**
  * The rules for a group's offsets that depend on which client asks.
@@ -36,18 +37,28 @@ public final class ClientOffsets {
     private final ConsumerOffsets offsets;
     private final LogTruncation truncation;
     private final ConsumerGroups consumers;
-    private final BooleanSupplier isLogInDoubt;
+    private final MessageReads store;
+    private final Leadership leadership;
+    private final boolean isMaster;
 
-    /** @param isLogInDoubt whether the log may differ from what a consumer has read at another member */
     ClientOffsets(
             ConsumerOffsets offsets,
             LogTruncation truncation,
             ConsumerGroups consumers,
-            BooleanSupplier isLogInDoubt) {
+            MessageReads store,
+            Leadership leadership,
+            boolean isMaster) {
         this.offsets = requireNonNull(offsets, "offsets");
         this.truncation = requireNonNull(truncation, "truncation");
         this.consumers = requireNonNull(consumers, "consumers");
-        this.isLogInDoubt = requireNonNull(isLogInDoubt, "isLogInDoubt");
+        this.store = store;
+        this.leadership = leadership;
+        this.isMaster = isMaster;
+    }
+
+    /** Whether consumers may come from another master, or go to one, whose offsets name other messages. */
+    public boolean mayBelongToAnotherLog() {
+        return leadership.mayBeReplacedUncleanly();
     }
 
     /** The committed offset for a client that may be taking the queue, or {@link ConsumerOffsets#NO_OFFSET}. */
@@ -188,11 +199,23 @@ public final class ClientOffsets {
             return CommitResult.RESET_PENDING;
         }
         if (offset > 0
-                && isLogInDoubt.getAsBoolean()
+                && isInDoubt(topic, queueId, offset)
                 && !ConsumerOffsets.isUnchanged(offsets.position(group, topic, queueId), offset)) {
-            return CommitResult.REFUSED_BEYOND_END;
+            return mayBelongToAnotherLog()
+                    ? CommitResult.REFUSED_WITHOUT_LEASE
+                    : CommitResult.REFUSED_BEYOND_END;
         }
         return offsets.commit(group, topic, queueId, offset, client.remoteAddress());
+    }
+
+    /** Whether the consumer may have read other messages below this offset, at another member. */
+    private boolean isInDoubt(String topic, int queueId, long offset) {
+        if (leadership.isCurrent().getAsBoolean()) {
+            return !isMaster && store.hasUnconfirmedTail();
+        }
+        return mayBelongToAnotherLog()
+                || store.hasUnconfirmedTail()
+                || offset > store.maxOffset(topic, queueId);
     }
 
     private static boolean isDeliberate(

@@ -11,5 +11,7 @@ public enum CommitResult {
     /** The offset or queue id is out of range. */
     REFUSED_NEGATIVE,
     /** Beyond the end of the queue. */
-    REFUSED_BEYOND_END
+    REFUSED_BEYOND_END,
+    /** This master may have been replaced by an unclean election. */
+    REFUSED_WITHOUT_LEASE
 }

@@ -260,7 +260,7 @@ public final class LogTruncation {
                 members.isBroadcasting()
                         ? ConsumerOffsets.NO_OFFSET
                         : offsets.committed(group, topic, queueId);
-        if (offset <= Math.max(end, committed)
+        if (offset <= trustedUpTo(end, committed)
                 || committed == ConsumerOffsets.NO_OFFSET && isOver(UNCOMMITTED_WATCH_TIME)
                 || wasAnswered(topic, queueId, offset, connection)) {
             put(reader, ANY_OFFSET);
@@ -309,7 +309,16 @@ public final class LogTruncation {
             return false;
         }
         long end = end(topic, queueId);
-        return offset > end && offset <= end + MAX_LOST;
+        return offset > trustedUpTo(end, offsets.committed(group, topic, queueId))
+                && offset <= end + MAX_LOST;
+    }
+
+    /** A master that was alone may differ from its successor in a tail of any length. */
+    private long trustedUpTo(long end, long committed) {
+        boolean isWholeLogInDoubt = end(ends, LOG_END, 0) == 0;
+        return isWholeLogInDoubt && committed != ConsumerOffsets.NO_OFFSET
+                ? committed
+                : Math.max(end, committed);
     }
 
     private static Reader anybodyIn(String lightQueue) {

@@ -26,6 +26,7 @@ import static io.apogeemq.remoting.code.RequestCode.SEARCH_OFFSET_BY_TIMESTAMP;
 import static io.apogeemq.remoting.code.RequestCode.SKIP_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_CONSUMER_OFFSET;
 
+import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.failover.Takeover;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Lasting;
@@ -71,6 +72,7 @@ public final class OffsetFeature {
     public OffsetFeature(
             FeatureHost host,
             StateFeature state,
+            Leadership leadership,
             Takeover takeover,
             TopicFeature topics,
             GroupFeature groups) {
@@ -82,13 +84,9 @@ public final class OffsetFeature {
 
         host.every(EXPIRY_INTERVAL, "truncation-expiry", truncation::expire);
 
-        boolean isSlave = !host.isMaster();
         clients =
                 new ClientOffsets(
-                        committed,
-                        truncation,
-                        consumers,
-                        () -> isSlave && store.hasUnconfirmedTail());
+                        committed, truncation, consumers, store, leadership, host.isMaster());
         var forwarded = new ForwardedCommits(clients, table, groups.configs(), topics.light());
         var offsets = new OffsetProcessor(host, clients, truncation, groups.configs(), topics);
         host.serve(

@@ -180,6 +180,10 @@ public final class OffsetProcessor {
                     reply.send(
                             RemotingCommand.response(
                                     ResponseCode.SUCCESS, "Offset has been previously reset"));
+            case REFUSED_WITHOUT_LEASE ->
+                    reply.fail(
+                            ResponseCode.SERVICE_NOT_AVAILABLE,
+                            "this master has no contact to the controller, which may have elected another one; try again");
             case REFUSED_NEGATIVE ->
                     reply.fail(
                             ResponseCode.INVALID_PARAMETER,

@@ -262,7 +262,8 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     }
 
     private void answer(Pull pull, ReadResult result, boolean mayWait, boolean mayBlock) {
-        if (store.hasUnconfirmedTail()) { // asked after the read: a takeover may have begun
+        // Asked after the read: a takeover may have begun.
+        if (store.hasUnconfirmedTail() || clients.mayBelongToAnotherLog()) {
             if (result instanceof ReadResult.Found found) {
                 found.close();
             }

@@ -1,6 +1,7 @@
 package io.apogeemq.broker.offset;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -191,6 +193,28 @@ class LogTruncationTest {
 
             assertEquals(0, broker.pull("T", 0, REACHED).number("nextBeginOffset"));
         }
+    }
+
+    @Test
+    void trustsOnlyTheCommittedOffsetIfItIsNotKnownWhereTheLogsDiffer() {
+        ManualClock clock = new ManualClock();
+        var offsets = new ConsumerOffsets((topic, queueId) -> END);
+        offsets.commit("CG", "T", 0, LEFT);
+        var truncation =
+                new LogTruncation(
+                        Duration.ofDays(1),
+                        Map.of(
+                                "T",
+                                new TreeMap<>(Map.of(0, (long) END)),
+                                "/log",
+                                new TreeMap<>(Map.of(0, 0L))),
+                        (queue, logEnd) -> 0,
+                        offsets,
+                        new ConsumerGroups(Duration.ofMinutes(2), clock, group -> {}),
+                        clock);
+
+        assertTrue(truncation.isObsolete("CG", "T", 0, REACHED, new FakeConnection(1)));
+        assertEquals(LEFT, truncation.redirect("CG", "T", 0, REACHED, new FakeConnection(1)));
     }
 
     /** Otherwise they would be redirected again and again. */

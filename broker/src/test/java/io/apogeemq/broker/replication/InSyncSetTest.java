@@ -201,7 +201,11 @@ class InSyncSetTest {
     @Test
     void belowTheMinimumTheLastMemberStaysEligibleUntilAnotherJoins() {
         InSyncSet set =
-                set(2, false, new Leadership(1, "elected", true, Set.of(1L), () -> true, () -> {}));
+                set(
+                        2,
+                        false,
+                        new Leadership(
+                                1, "elected", true, Set.of(1L), () -> true, () -> false, () -> {}));
         set.remove(joined(set, 1), "closed");
         clock.advance(ReplicationConfig.SILENCE);
         long end = append();
@@ -259,7 +263,10 @@ class InSyncSetTest {
     }
 
     private InSyncSet elected(Set<Long> others) {
-        return set(1, false, new Leadership(1, "elected", true, others, () -> hasLease, () -> {}));
+        return set(
+                1,
+                false,
+                new Leadership(1, "elected", true, others, () -> hasLease, () -> false, () -> {}));
     }
 
     private InSyncSet set(int minCopies, boolean mayDegrade, Leadership leadership) {

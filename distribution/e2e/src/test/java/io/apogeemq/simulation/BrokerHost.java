@@ -4,9 +4,6 @@ import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.common.error.MqException;
-import io.apogeemq.common.message.MessageExt;
-import io.apogeemq.common.message.RecordDecoder;
-import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.store.StoreException;
 import io.apogeemq.store.crash.SimulatedDisk;
 import io.apogeemq.store.file.StoreLayout;
@@ -283,23 +280,6 @@ final class BrokerHost {
                 .filter(line -> line.startsWith(prefix))
                 .map(line -> Long.valueOf(line.substring(prefix.length())))
                 .findFirst();
-    }
-
-    /** The producers' messages in a range of queue offsets. Queue files are written too late for that. */
-    List<String> names(long from, long to) {
-        List<String> names = new ArrayList<>();
-        for (ByteBuffer file : log().values()) {
-            while (file.remaining() >= RecordLayout.MIN_RECORD_BYTES
-                    && RecordLayout.isMessage(file.getInt(file.position() + RecordLayout.MAGIC))) {
-                MessageExt message = RecordDecoder.decode(file);
-                if (message.topic().equals(Producers.TOPIC)
-                        && message.queueOffset() >= from
-                        && message.queueOffset() < to) {
-                    names.add(Reader.nameOf(message));
-                }
-            }
-        }
-        return names;
     }
 
     /** Whether its last role was that of a slave. */

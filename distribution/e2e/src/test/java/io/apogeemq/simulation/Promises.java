@@ -3,12 +3,9 @@ package io.apogeemq.simulation;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +34,6 @@ final class Promises {
     private final Layout layout;
     private final List<BrokerHost> brokers;
     private final Set<Promise> promises = new LinkedHashSet<>();
-    private final Map<BrokerHost, Integer> replacedUncleanlyIn = new HashMap<>(); // epochs
     private List<BrokerHost> keepers = List.of(); // who must have everything
     private BrokerHost master;
     private int epoch;
@@ -89,16 +85,6 @@ final class Promises {
     /** Whether what was confirmed from this time on may be lost. */
     boolean isVoid(long since) {
         return since < voidBefore;
-    }
-
-    /** Whether a broker still leads in an epoch that an unclean election has ended. */
-    boolean leadsAfterUncleanElection(BrokerHost broker) {
-        Integer replacedIn = replacedUncleanlyIn.get(broker);
-        return replacedIn != null
-                && broker.isRunning()
-                && !broker.isSlave()
-                && IntStream.rangeClosed(replacedIn, epoch)
-                        .allMatch(later -> broker.startOf(later).isEmpty());
     }
 
     // ---- clients
@@ -155,16 +141,12 @@ final class Promises {
         if (!group.hasMaster()) {
             return;
         }
-        BrokerHost previous = master;
         master = brokerAt(group.address(group.master()));
         epoch = group.epoch();
         if (layout.kind() == Layout.Kind.ELECTED_UNCLEANLY
                 && !keepers.isEmpty()
                 && (!keepers.contains(master) || master.isStale())) {
             makeVoid();
-            if (previous != master) {
-                replacedUncleanlyIn.put(previous, epoch);
-            }
         }
         keepers = group.inSync().stream().map(id -> brokerAt(group.address(id))).toList();
         checkAll();

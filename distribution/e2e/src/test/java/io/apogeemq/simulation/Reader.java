@@ -9,10 +9,8 @@ import io.apogeemq.remoting.protocol.pull.PullMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,8 +30,6 @@ final class Reader {
     private final List<BrokerHost> brokers;
     private final Promises promises;
     private final Set<String> received = new HashSet<>();
-    private final Set<String> givenUp = new HashSet<>();
-    private final Map<BrokerHost, Long> leftAt = new HashMap<>(); // queue offsets
     private long offset;
 
     Reader(Timeline time, Network network, List<BrokerHost> brokers, Promises promises) {
@@ -50,7 +46,7 @@ final class Reader {
 
     /** Whether it lacks a message of the queue that it must get. */
     boolean hasSkipped(String name) {
-        return !received.contains(name) && !givenUp.contains(name);
+        return !received.contains(name);
     }
 
     private void pull(BrokerHost broker) {
@@ -58,34 +54,18 @@ final class Reader {
                 PullSysFlag.SUSPEND | (broker == promises.master() ? PullSysFlag.COMMIT_OFFSET : 0);
         client.call(broker.address(), request(GROUP, offset, flags), Duration.ofSeconds(1))
                 .whenComplete(
-                        (response, failure) -> {
-                            giveUpWhatItPassed(broker);
-                            process.after(
-                                    time.upTo(Timeline.SECOND / 4),
-                                    () -> {
-                                        if (failure == null) {
-                                            take(broker, response);
-                                        }
-                                        pull(
-                                                time.oneIn(2) || !promises.areDeliveriesFinal()
-                                                        ? promises.master()
-                                                        : time.anyOf(brokers));
-                                    });
-                        });
-    }
-
-    /**
-     * A master that an unclean election has replaced takes the offsets of its successor for its own,
-     * until it learns of that. What it has at the offsets that were read elsewhere is lost with that
-     * election, even if a second one brings its log back.
-     */
-    private void giveUpWhatItPassed(BrokerHost broker) {
-        long left = leftAt.getOrDefault(broker, 0L);
-        if (left < offset && promises.leadsAfterUncleanElection(broker)) {
-            List<String> passed = broker.names(left, offset);
-            log.info("passed {} at a master that was replaced uncleanly", passed);
-            givenUp.addAll(passed);
-        }
+                        (response, failure) ->
+                                process.after(
+                                        time.upTo(Timeline.SECOND / 4),
+                                        () -> {
+                                            if (failure == null) {
+                                                take(broker, response);
+                                            }
+                                            pull(
+                                                    time.oneIn(2) || !promises.areDeliveriesFinal()
+                                                            ? promises.master()
+                                                            : time.anyOf(brokers));
+                                        }));
     }
 
     private void take(BrokerHost broker, RemotingCommand response) {
@@ -98,7 +78,6 @@ final class Reader {
             promises.delivered(nameOf(message), message.physicalOffset());
         }
         offset = next;
-        leftAt.put(broker, next);
     }
 
     static String nameOf(MessageExt message) {

@@ -103,6 +103,14 @@ final class ScriptedCluster {
         }
     }
 
+    /** Cuts a broker off from these hosts in both directions; a time of 0 ends that. */
+    void separate(BrokerHost broker, List<String> hosts, long nanos) {
+        for (String host : hosts) {
+            network.cut(broker.ip(), host, nanos);
+            network.cut(host, broker.ip(), nanos);
+        }
+    }
+
     // ---- the controllers
 
     BrokerGroup group() {
@@ -174,6 +182,10 @@ final class ScriptedCluster {
                 List.of(),
                 queue(broker).stream().filter(it -> !received.contains(it)).toList(),
                 "skipped");
+    }
+
+    long committedOffset(BrokerHost broker) {
+        return operator.committedOffset(broker);
     }
 
     /** The names of all messages that a broker shows. */

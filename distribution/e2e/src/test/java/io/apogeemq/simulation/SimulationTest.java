@@ -54,12 +54,6 @@ class SimulationTest {
         Scenario.play(641, false);
     }
 
-    /** Of two masters that unclean elections chose in turn, the first had never stepped down. */
-    @Test
-    void aConsumerThatReturnsToAReplacedMasterSkipsOnlyWhatTheElectionGaveUp() {
-        Scenario.play(661, false);
-    }
-
     @Test
     void aSeedAlwaysHasTheSameHistory() {
         for (long seed = 1; seed <= (Nightly.IS_ON ? 20 : 2); seed++) {

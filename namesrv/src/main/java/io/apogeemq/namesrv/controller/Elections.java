@@ -21,6 +21,7 @@ import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -234,7 +235,8 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
         return new ControllerHeartbeatResponseHeader(
                 GroupAnswers.master(group),
                 candidates.canTakeOverFrom(group.master()),
-                candidates.absent());
+                candidates.absent(),
+                allowsUnclean.getAsBoolean() ? group.members().keySet() : Set.of());
     }
 
     private Candidates candidates(BrokerGroup group) {

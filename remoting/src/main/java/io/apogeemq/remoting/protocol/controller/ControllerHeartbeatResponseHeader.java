@@ -10,14 +10,17 @@ import java.util.Set;
  *
  * @param canHandOver whether another member would take over if the master ran short of disk space
  * @param absent members of the in-sync set that are silent or have given up
+ * @param uncleanCandidates members that the controller may elect even if they are not in sync
  */
 public record ControllerHeartbeatResponseHeader(
-        MasterHeader master, boolean canHandOver, Set<Long> absent) implements CommandHeader {
+        MasterHeader master, boolean canHandOver, Set<Long> absent, Set<Long> uncleanCandidates)
+        implements CommandHeader {
     public static ControllerHeartbeatResponseHeader read(HeaderFields in) {
         return new ControllerHeartbeatResponseHeader(
                 MasterHeader.read(in),
                 in.booleanOr("canHandOver", false),
-                ControllerHeartbeatRequestHeader.ids(in.stringOr("absent", "")));
+                ControllerHeartbeatRequestHeader.ids(in.stringOr("absent", "")),
+                ControllerHeartbeatRequestHeader.ids(in.stringOr("uncleanCandidates", "")));
     }
 
     @Override
@@ -25,5 +28,6 @@ public record ControllerHeartbeatResponseHeader(
         master.write(out);
         out.put("canHandOver", canHandOver);
         ControllerHeartbeatRequestHeader.putIds(out, "absent", absent);
+        ControllerHeartbeatRequestHeader.putIds(out, "uncleanCandidates", uncleanCandidates);
     }
 }
