@@ -49,6 +49,7 @@ final class Administrator {
         private final Deque<Change> planned = new ArrayDeque<>();
         private final Set<String> allowed = new TreeSet<>(Set.of(ABSENT));
         private final long since = time.now();
+        private long confirmedAt = since; // its last change
     }
 
     private final Timeline time;
@@ -163,6 +164,7 @@ final class Administrator {
                                         subject.name,
                                         change.outcome,
                                         broker);
+                                subject.confirmedAt = time.now();
                                 subject.allowed.retainAll(Set.of(change.outcome));
                             }
                             process.after(
@@ -181,7 +183,8 @@ final class Administrator {
         Map<String, String> ofMaster = tables(promises.master());
         for (Subject subject : subjects) {
             String found = ofMaster.getOrDefault(subject.name, ABSENT);
-            if (!promises.isVoid(subject.since) && !subject.allowed.contains(found)) {
+            if (!promises.mayBeLost(subject.since, subject.confirmedAt)
+                    && !subject.allowed.contains(found)) {
                 return "a confirmed change is undone: "
                         + subject.name
                         + " has "

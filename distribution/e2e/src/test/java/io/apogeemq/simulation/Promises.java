@@ -3,9 +3,10 @@ package io.apogeemq.simulation;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,8 +14,8 @@ import org.slf4j.LoggerFactory;
  * What clients were told, and the check that it holds: at every acknowledgement, delivery and decision
  * of the controller, each broker that could lead next must have all of it on its disk.
  *
- * <p>Messages may be lost in three cases only: all of those brokers lost pages in power cuts, an
- * election was unclean, or an asynchronous master was replaced. Earlier promises are void then.
+ * <p>An unclean election excuses what the disk of its winner lacks. Earlier promises are void if all of
+ * those brokers lost pages in power cuts, or if an asynchronous master was replaced.
  */
 final class Promises {
     private static final Logger log = LoggerFactory.getLogger(Promises.class);
@@ -30,16 +31,24 @@ final class Promises {
         }
     }
 
+    /** What was confirmed between these times may be missing in the log of an unclean master. */
+    private record Gap(long from, long to) {}
+
     private final Timeline time;
     private final Layout layout;
     private final List<BrokerHost> brokers;
-    private final Set<Promise> promises = new LinkedHashSet<>();
+
+    /** Each with a time at which its message was not stored yet. */
+    private final Map<Promise, Long> promises = new LinkedHashMap<>();
+
+    private final List<Gap> gaps = new ArrayList<>();
     private List<BrokerHost> keepers = List.of(); // who must have everything
     private BrokerHost master;
     private int epoch;
     private int checkedEpoch;
     private int promotions;
     private boolean hadTotalLoss;
+    private long electedUncleanlyAt; // 0: never
     private long voidBefore; // 0: nothing may be lost
 
     Promises(Timeline time, Layout layout, List<BrokerHost> brokers) {
@@ -76,7 +85,7 @@ final class Promises {
     /** The messages that consumers must get. */
     List<String> names() {
         long logStart = master.logStart();
-        return promises.stream()
+        return promises.keySet().stream()
                 .filter(it -> it.physicalOffset() >= logStart)
                 .map(Promise::name)
                 .toList();
@@ -84,17 +93,22 @@ final class Promises {
 
     /** Whether what was confirmed from this time on may be lost. */
     boolean isVoid(long since) {
-        return since < voidBefore;
+        return mayBeLost(since, time.now());
+    }
+
+    /** Whether something that was confirmed between these times may be lost. */
+    boolean mayBeLost(long from, long to) {
+        return from < voidBefore || gaps.stream().anyMatch(it -> from < it.to() && to >= it.from());
     }
 
     // ---- clients
 
     void acknowledged(String name, long physicalOffset, long sentAt) {
-        if (sentAt < voidBefore) {
+        Promise promise = new Promise(name, physicalOffset);
+        if (sentAt < voidBefore || isGivenUp(promise, sentAt)) {
             return;
         }
-        Promise promise = new Promise(name, physicalOffset);
-        add(promise);
+        add(promise, sentAt);
         long copies =
                 brokers.stream()
                         .filter(it -> it.mayLackMessages() || it.isStale() || promise.isKeptBy(it))
@@ -102,19 +116,25 @@ final class Promises {
         time.check(copies >= layout.minCopies(), () -> promise + " has too few copies");
     }
 
-    void delivered(String name, long physicalOffset) {
-        if (areDeliveriesFinal()) {
-            add(new Promise(name, physicalOffset));
+    void delivered(String name, long physicalOffset, long askedAt) {
+        Promise promise = new Promise(name, physicalOffset);
+        if (layout.isElected() && voidBefore == 0 && !isGivenUp(promise, askedAt)) {
+            add(promise, 0);
         }
+    }
+
+    /** The answer of the old master may arrive after an unclean election. */
+    private boolean isGivenUp(Promise promise, long askedAt) {
+        return askedAt < electedUncleanlyAt && !promise.isKeptBy(master);
     }
 
     /** A configured master shows messages also while it has no slave. */
     boolean areDeliveriesFinal() {
-        return layout.isElected() && voidBefore == 0;
+        return layout.isElected() && voidBefore == 0 && gaps.isEmpty();
     }
 
-    private void add(Promise promise) {
-        if (promises.add(promise)) {
+    private void add(Promise promise, long sentAt) {
+        if (promises.putIfAbsent(promise, sentAt) == null) {
             check(promise);
         }
     }
@@ -142,14 +162,22 @@ final class Promises {
             return;
         }
         master = brokerAt(group.address(group.master()));
-        epoch = group.epoch();
         if (layout.kind() == Layout.Kind.ELECTED_UNCLEANLY
                 && !keepers.isEmpty()
-                && (!keepers.contains(master) || master.isStale())) {
-            makeVoid();
+                && !keepers.contains(master)) {
+            excuseWhatTheMasterLacks();
         }
+        epoch = group.epoch();
         keepers = group.inSync().stream().map(id -> brokerAt(group.address(id))).toList();
         checkAll();
+    }
+
+    private void excuseWhatTheMasterLacks() {
+        promises.keySet().removeIf(it -> !it.isKeptBy(master));
+        log.info("an unclean election leaves {} promises", promises.size());
+        electedUncleanlyAt = time.now();
+        // Its log has every change that was confirmed before one of its messages was sent.
+        gaps.add(new Gap(promises.values().stream().max(Long::compare).orElse(0L), time.now()));
     }
 
     private BrokerHost brokerAt(String address) {
@@ -174,7 +202,7 @@ final class Promises {
             hadTotalLoss = true;
             makeVoid();
         }
-        promises.forEach(this::check);
+        promises.keySet().forEach(this::check);
     }
 
     /** An epoch must not begin behind what a power cut leaves of the log. */

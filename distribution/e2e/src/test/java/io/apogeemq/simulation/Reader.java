@@ -52,6 +52,7 @@ final class Reader {
     private void pull(BrokerHost broker) {
         int flags =
                 PullSysFlag.SUSPEND | (broker == promises.master() ? PullSysFlag.COMMIT_OFFSET : 0);
+        long askedAt = time.now();
         client.call(broker.address(), request(GROUP, offset, flags), Duration.ofSeconds(1))
                 .whenComplete(
                         (response, failure) ->
@@ -59,7 +60,7 @@ final class Reader {
                                         time.upTo(Timeline.SECOND / 4),
                                         () -> {
                                             if (failure == null) {
-                                                take(broker, response);
+                                                take(broker, response, askedAt);
                                             }
                                             pull(
                                                     time.oneIn(2) || !promises.areDeliveriesFinal()
@@ -68,14 +69,14 @@ final class Reader {
                                         }));
     }
 
-    private void take(BrokerHost broker, RemotingCommand response) {
+    private void take(BrokerHost broker, RemotingCommand response, long askedAt) {
         long next = response.fields().longOr("nextBeginOffset", offset);
         if (next != offset) {
             log.info("pulled from={} to={} at={} code={}", offset, next, broker, response.code());
         }
         for (MessageExt message : RecordDecoder.decodeAll(response.bodyBytes())) {
             received.add(nameOf(message));
-            promises.delivered(nameOf(message), message.physicalOffset());
+            promises.delivered(nameOf(message), message.physicalOffset(), askedAt);
         }
         offset = next;
     }

@@ -47,6 +47,25 @@ class ReusedOffsetsTest {
                 });
     }
 
+    @Test
+    void afterAStartOnASnapshotUnderSyncFlush() {
+        ScriptedCluster.play(
+                new Layout(Layout.Kind.ASYNC_MASTER, 1, 1, true, false, false),
+                cluster -> {
+                    BrokerHost broker = cluster.brokers.get(0);
+                    cluster.send(broker, 5);
+                    var snapshot = broker.disk().afterKill(1);
+                    cluster.send(broker, 5);
+                    cluster.consume(broker);
+
+                    broker.replaceDisk(snapshot);
+                    cluster.send(broker, 10);
+                    cluster.consume(broker);
+
+                    cluster.assertConsumed(broker, 15);
+                });
+    }
+
     private static void restartWithout(ScriptedCluster cluster, String... files) {
         BrokerHost broker = cluster.brokers.get(0);
         broker.stop(ScriptedCluster.FOR_GOOD);

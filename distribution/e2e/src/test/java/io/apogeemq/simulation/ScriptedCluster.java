@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.RecordDecoder;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.pull.PullSysFlag;
+import io.apogeemq.remoting.protocol.topic.TopicConfigList;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -131,6 +134,16 @@ final class ScriptedCluster {
     }
 
     // ---- clients
+
+    /** Otherwise the first message creates it. */
+    void createTopic(BrokerHost broker) {
+        byte[] body =
+                new TopicConfigList(List.of(TopicConfig.of(Producers.TOPIC, 1, 1, 6))).toJson();
+        var request =
+                RemotingCommand.request(
+                        RequestCode.UPDATE_AND_CREATE_TOPIC_LIST, CommandHeader.EMPTY, body);
+        assertEquals(ResponseCode.SUCCESS, call(broker.address(), request).orElseThrow().code());
+    }
 
     /** Sends until so many messages are acknowledged, and returns their physical offsets. */
     List<Long> send(BrokerHost broker, int count) {

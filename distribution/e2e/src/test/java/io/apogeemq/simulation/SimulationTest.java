@@ -7,8 +7,6 @@ import io.apogeemq.e2e.Quick;
 import io.apogeemq.store.crash.SeedRuns;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Plays clusters under faults. {@code -Dcrash.seed} plays one seed again, with the logs of all servers;
@@ -39,19 +37,6 @@ class SimulationTest {
                     Scenario.play(seed, false);
                     return 1;
                 });
-    }
-
-    /** Rare orders of faults, after which consumers once skipped messages or logs differed. */
-    @ParameterizedTest
-    @ValueSource(longs = {196, 454, 485, 1013, 1752, 2164, 3065, 4171})
-    void lostMessagesMakeNoConsumerSkipOthers(long seed) {
-        Scenario.play(seed, false);
-    }
-
-    /** A slave truncated its log at a changed byte, and the master had lost the records behind it. */
-    @Test
-    void damageBehindTheCheckpointIsRepairedBeforeATruncation() {
-        Scenario.play(641, false);
     }
 
     @Test

@@ -59,6 +59,35 @@ class UncleanElectionsTest {
                 });
     }
 
+    @Test
+    void aFormerMasterTakesNoCommitForItsTailAsASlave() {
+        play(
+                () -> {
+                    leaveAnUnconfirmedMessageAtTheFirst();
+                    consumeAtTheSecond();
+                    cluster.separate(first, ControllerGroup.HOSTS, 0);
+                    cluster.await("the first is a slave", first::isSlave);
+
+                    cluster.consume(first);
+
+                    electTheFirstAgain();
+                    cluster.assertConsumed(first, 6);
+                });
+    }
+
+    @Test
+    void aFormerMasterSendsBackAConsumerThatIsWithinItsLog() {
+        play(
+                () -> {
+                    letTheFirstGoOnAlone();
+                    consumeAtTheSecond();
+
+                    electTheFirstAgain();
+
+                    cluster.assertConsumed(first, 15);
+                });
+    }
+
     @ParameterizedTest
     @CsvSource({"ELECTED, true", "ELECTED_UNCLEANLY, false"})
     void consumersNeedNoControllerWhileNobodyCanBeElectedUncleanly(
