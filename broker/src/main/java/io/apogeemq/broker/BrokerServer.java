@@ -221,6 +221,12 @@ public final class BrokerServer implements AutoCloseable {
         } else {
             store.openAsSlave();
         }
+        // Without a power cut that may be damage. A slave learns late what was confirmed.
+        if (elected.isPresent()
+                && store.get().damage().hasTornEnd()
+                && !store.get().mayHaveLostMessages()) {
+            store.markIncomplete();
+        }
         metrics.recoveredIn(Duration.ofNanos(machine.clock().nanoTime() - begin));
         if (elected.isEmpty()) {
             wanted =
@@ -536,6 +542,11 @@ public final class BrokerServer implements AutoCloseable {
         @Override
         public int epoch() {
             return epochs.at(logEnd());
+        }
+
+        @Override
+        public int epochOfLastRecord() {
+            return epochs.at(logEnd() - 1);
         }
 
         @Override

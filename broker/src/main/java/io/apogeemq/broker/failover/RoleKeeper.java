@@ -66,6 +66,9 @@ public final class RoleKeeper implements AutoCloseable {
         /** The epoch that its log ends in; 0 if it is not known. */
         int epoch();
 
+        /** The same without epochs in which nothing was written. */
+        int epochOfLastRecord();
+
         /** Where failed heartbeats are reported. */
         FailingTasks failingTasks();
 
@@ -309,8 +312,12 @@ public final class RoleKeeper implements AutoCloseable {
             leadingEpoch = epoch;
             isSetInherited = true;
             master = Optional.empty();
-            // An election that this log has missed may not have been clean.
-            boolean isClean = elected.reason().isClean() && broker.epoch() == epoch - 1;
+            // An election that this log has missed may not have been clean. The winner of an
+            // unclean one may have crashed before it noted where its queues end.
+            boolean isClean =
+                    elected.reason().isClean()
+                            && broker.epoch() == epoch - 1
+                            && broker.epochOfLastRecord() >= elected.forcedEpoch();
             broker.lead(
                     new Leadership(
                             epoch,

@@ -66,6 +66,25 @@ class DeadSuccessorTest {
                 });
     }
 
+    @Test
+    void aKilledSlaveWhoseLastRecordIsDamagedWaitsToo() {
+        ScriptedCluster.play(
+                Layout.Kind.ELECTED,
+                2,
+                cluster -> {
+                    BrokerHost master = cluster.brokers.get(0);
+                    BrokerHost slave = cluster.brokers.get(1);
+                    long last = cluster.send(master, 5).get(4);
+                    master.kill(5 * Timeline.SECOND);
+                    slave.kill(Timeline.SECOND); // before it learns of the last confirmation
+
+                    slave.zero(last + 40, last + 100);
+
+                    cluster.awaitMessages(master, 5);
+                    cluster.awaitMessages(slave, 5);
+                });
+    }
+
     /** The master fails first. Both slaves lose the last 100 of 300 messages. */
     private static void cutAllPowerAndStartTheSlaves(ScriptedCluster cluster) {
         BrokerHost master = cluster.brokers.get(0);

@@ -3,6 +3,7 @@ package io.apogeemq.simulation;
 import static io.apogeemq.simulation.ScriptedCluster.FOR_GOOD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -85,6 +86,37 @@ class UncleanElectionsTest {
                     electTheFirstAgain();
 
                     cluster.assertConsumed(first, 15);
+                });
+    }
+
+    @Test
+    void aWinnerThatCrashesAtOnceStillSendsConsumersBack() {
+        play(
+                () -> {
+                    letTheFirstGoOnAlone();
+                    consumeAtTheSecond();
+                    second.kill(FOR_GOOD);
+                    cluster.separate(first, ControllerGroup.HOSTS, 0);
+                    cluster.await("its new epoch begins", () -> first.startOf(3).isPresent());
+
+                    first.restartWith(
+                            0, disk -> disk.remove(Path.of("/store/config/truncatedQueues.json")));
+                    cluster.pass(3);
+                    cluster.consume(first);
+
+                    cluster.assertConsumed(first, 15);
+                });
+    }
+
+    @Test
+    void anEmptiedStoreIsNotElected() {
+        play(
+                () -> {
+                    second.kill(5 * Timeline.SECOND);
+                    first.restartWith(Timeline.SECOND, disk -> disk.remove(Path.of("/store")));
+
+                    cluster.awaitMessages(second, 5);
+                    cluster.awaitMessages(first, 5);
                 });
     }
 

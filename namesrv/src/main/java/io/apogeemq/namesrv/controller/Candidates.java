@@ -145,11 +145,22 @@ final class Candidates {
         if (id == group.master()) {
             return mustHandOver(id) ? Condition.LEAVING : member.condition();
         }
+        if (isNewcomer(member)) {
+            return Condition.RECOVERING;
+        }
         boolean yields =
                 mustHandOver(id) || mustHandOver(group.master()) && rooms.get(id) != Room.AMPLE;
         return yields && member.condition() == Condition.READY
                 ? Condition.RECOVERING
                 : member.condition();
+    }
+
+    /** A new or emptied store calls itself ready until it has a role. As master it would erase the others. */
+    private boolean isNewcomer(LiveMember member) {
+        return group.epoch() > 0
+                && member.waitsForInSyncSet()
+                && member.epoch() == 0
+                && !group.inSync().contains(member.id());
     }
 
     /** Then it can't win, and need not block the election of the longest log after a power cut. */

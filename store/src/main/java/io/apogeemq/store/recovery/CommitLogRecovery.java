@@ -7,6 +7,7 @@ import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.dispatch.Dispatcher;
 import io.apogeemq.store.file.MappedFile;
 import io.apogeemq.store.file.MappedFileQueue;
+import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.queue.ConsumeQueue;
 import io.apogeemq.store.queue.ConsumeQueueTable;
@@ -14,6 +15,7 @@ import io.apogeemq.store.queue.EntryBuffer;
 import io.apogeemq.store.repair.Repairer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -272,6 +274,9 @@ final class CommitLogRecovery {
 
     /** Removes everything behind the end; durable when it returns. */
     void cut(long end) throws IOException {
+        if (beginsRecord(end)) {
+            damage.tornEnd();
+        }
         while (segments.fileCount() > 1 && segments.last().firstOffset() >= end) {
             MappedFile file = segments.removeLast();
             file.release();
@@ -284,5 +289,17 @@ final class CommitLogRecovery {
         if (end < last.endOffset()) {
             last.cut((int) (end - last.firstOffset()));
         }
+    }
+
+    private boolean beginsRecord(long physicalOffset) throws IOException {
+        Optional<MappedFile> segment = segments.find(physicalOffset);
+        if (segment.isEmpty()) {
+            return false;
+        }
+        ByteBuffer lengthAndMagic = ByteBuffer.allocate(Long.BYTES);
+        try (StoreFile file = files.open(segment.get().path())) {
+            file.read(lengthAndMagic, physicalOffset - segment.get().firstOffset());
+        }
+        return lengthAndMagic.getLong(0) != 0;
     }
 }

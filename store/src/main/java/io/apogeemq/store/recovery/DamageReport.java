@@ -37,6 +37,7 @@ public final class DamageReport {
     private final List<Range> missing = new ArrayList<>(); // whole parts of files
     private final List<Range> skipped = new ArrayList<>(); // found by reading
     private long lostBytes;
+    private boolean hasTornEnd;
     private final Map<Path, Long> rebuilt = new ConcurrentSkipListMap<>();
 
     void skipped(Path file, long from, long to, String topic) {
@@ -51,6 +52,10 @@ public final class DamageReport {
     /** Clears the skipped ranges before the log is read again. */
     void startAgain() {
         skipped.clear();
+    }
+
+    void tornEnd() {
+        hasTornEnd = true;
     }
 
     void lost(long bytes) {
@@ -94,6 +99,11 @@ public final class DamageReport {
     /** Number of damaged bytes before the end of the log. */
     public long skippedBytes() {
         return skippedRanges().stream().mapToLong(Range::bytes).sum();
+    }
+
+    /** Whether the log ended in a record that was incomplete or damaged. Recovery can't tell which. */
+    public boolean hasTornEnd() {
+        return hasTornEnd;
     }
 
     /** Number of flushed bytes that are missing at the end of the log. */
