@@ -40,13 +40,15 @@ class LogHolesTest {
                     cluster.pass(12); // one that was planned before still happens
                     List<Long> at = cluster.send(master, 20);
                     cluster.pass(12);
+                    List<String> sent = cluster.queue(master);
                     master.cutPower(FOR_GOOD);
                     master.zero(at.get(10), at.get(11));
                     List<String> others = List.of(NameServer.HOST, slave.ip());
                     cluster.separate(master, others, FOR_GOOD);
 
                     master.start();
-                    cluster.pass(70); // longer than it waits for a repair
+                    cluster.pass(140); // longer than its start waits for others
+                    assertEquals(sent.subList(0, 10), cluster.queue(master));
                     cluster.separate(master, others, 0);
                     cluster.send(master, 1);
 
@@ -65,6 +67,8 @@ class LogHolesTest {
                     assertEquals(Optional.empty(), cluster.trySend(master));
                     slave.start();
                     cluster.pass(5); // it copies the ends of the queues
+                    slave.kill(0);
+                    cluster.pass(2);
 
                     master.kill(0);
                     cluster.send(master, 3);

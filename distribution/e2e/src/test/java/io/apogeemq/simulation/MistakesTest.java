@@ -24,7 +24,7 @@ class MistakesTest {
                     Mistake.REPORTS_WHAT_IS_NOT_FLUSHED,
                     12L,
                     Mistake.TRUNCATES_BELOW_WHAT_IT_HAS_SHOWN,
-                    6L,
+                    18L,
                     Mistake.IGNORES_ITS_EXPIRED_LEASE,
                     67L,
                     Mistake.APPENDS_AFTER_A_POWER_CUT_WITHOUT_FETCHING,
@@ -34,7 +34,7 @@ class MistakesTest {
                     Mistake.TRUNCATES_WHAT_WAS_CONFIRMED,
                     86L,
                     Mistake.GIVES_OUT_A_KEY_BEFORE_IT_IS_RECORDED,
-                    15L,
+                    34L,
                     Mistake.FORGETS_THE_KEYS_OF_RESTORED_LEASES,
                     39L);
 
