@@ -15,11 +15,15 @@ import io.apogeemq.remoting.command.HeaderWriter;
 public record CloneGroupOffsetRequestHeader(
         String srcGroup, String destGroup, String topic, boolean offline) implements CommandHeader {
 
+    public CloneGroupOffsetRequestHeader {
+        topic = topic.strip();
+    }
+
     public static CloneGroupOffsetRequestHeader read(HeaderFields in) {
         return new CloneGroupOffsetRequestHeader(
                 in.requireString("srcGroup"),
                 in.requireString("destGroup"),
-                in.stringOr("topic", "").strip(),
+                in.stringOr("topic", ""),
                 in.booleanOr("offline", false));
     }
 

@@ -61,6 +61,7 @@ public record SiteSwitch(
         requireNonNull(site, "site");
         nameServers = List.copyOf(nameServers);
         formerNameServers = List.copyOf(formerNameServers);
+        rank = Math.max(rank, promotes(step) ? logEnd + 1 : 0);
     }
 
     /** A switch that knows no earlier one. */
@@ -71,14 +72,7 @@ public record SiteSwitch(
             List<String> formerNameServers,
             long logEnd,
             long completeMillis) {
-        this(
-                step,
-                site,
-                nameServers,
-                formerNameServers,
-                logEnd,
-                completeMillis,
-                promotes(step) ? logEnd + 1 : 0);
+        this(step, site, nameServers, formerNameServers, logEnd, completeMillis, 0);
     }
 
     /** A step that promotes nobody. */
@@ -128,15 +122,13 @@ public record SiteSwitch(
     public static SiteSwitch read(JsonObject in) {
         Step step = Step.valueOf(in.requireString("step"));
         return new SiteSwitch(
-                        step == Step.HANDED_OVER && in.booleanOr("replaced", false)
-                                ? Step.REPLACED
-                                : step,
-                        in.requireString("site"),
-                        in.arrayOrEmpty("nameServers").toStrings(),
-                        in.arrayOrEmpty("formerNameServers").toStrings(),
-                        in.longOr("logEnd", 0),
-                        in.longOr("completeMillis", 0))
-                .rankedAtLeast(in.longOr("rank", 0));
+                step == Step.HANDED_OVER && in.booleanOr("replaced", false) ? Step.REPLACED : step,
+                in.requireString("site"),
+                in.arrayOrEmpty("nameServers").toStrings(),
+                in.arrayOrEmpty("formerNameServers").toStrings(),
+                in.longOr("logEnd", 0),
+                in.longOr("completeMillis", 0),
+                in.longOr("rank", 0));
     }
 
     @Override
