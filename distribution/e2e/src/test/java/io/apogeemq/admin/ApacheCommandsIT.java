@@ -21,6 +21,7 @@ import org.apache.commons.cli.Option;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Compares our mqadmin with Apache's, and lets Apache's ask our brokers. */
 class ApacheCommandsIT {
@@ -130,9 +131,9 @@ class ApacheCommandsIT {
     }
 
     @Test
-    void bothToolsExportTheSameAndOursImportsApaches() throws IOException {
-        Path ours = FOLDER.resolve("ours");
-        Path theirs = FOLDER.resolve("theirs");
+    void bothToolsExportTheSameAndOursImportsApaches(@TempDir Path exports) throws IOException {
+        Path ours = exports.resolve("ours");
+        Path theirs = exports.resolve("theirs");
         cluster.done("exportMetadata -c DefaultCluster -f " + ours);
         apache.awaitPrinted("success", at("exportMetadata -c DefaultCluster -f " + theirs));
 

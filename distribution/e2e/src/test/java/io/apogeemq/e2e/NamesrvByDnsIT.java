@@ -37,7 +37,7 @@ class NamesrvByDnsIT {
         Files.writeString(hosts, "127.0.0.2 namesrv.test\n127.0.0.3 namesrv.test\n");
         var settings =
                 Map.of("fetchNameSrvAddrByDnsLookup", "true", "fetchNamesrvAddrInterval", "200");
-        String resolver = "-Djdk.net.hosts.file=" + hosts + " -Dsun.net.inetaddr.ttl=0";
+        String resolver = "-Djdk.net.hosts.file=../hosts -Dsun.net.inetaddr.ttl=0";
         try (NamesrvServer first = nameServer("127.0.0.2");
                 NamesrvServer second = nameServer("127.0.0.3");
                 NamesrvServer later = nameServer("127.0.0.4");

@@ -91,9 +91,10 @@ class ApacheQuickStartIT {
         Map<String, String> variables = new HashMap<>();
         List<String> script = new ArrayList<>(List.of("set -e"));
         for (String line : Files.readAllLines(home.resolve("deploy/docker/Dockerfile"))) {
+            String quote = line.startsWith("ENV ") ? "" : "\""; // the others go through a shell
             String here =
-                    line.replace("/var/lib/apogeemq", state.toString())
-                            .replace("/opt/apogeemq", home.toString());
+                    line.replace("/var/lib/apogeemq", quote + state + quote)
+                            .replace("/opt/apogeemq", quote + home + quote);
             if (line.startsWith("ENV APOGEE_")) {
                 variables.put(
                         here.substring("ENV ".length(), here.indexOf('=')),
