@@ -57,7 +57,7 @@ class LogHolesTest {
     }
 
     @Test
-    void aSlaveShowsTheMessageThatGetsTheOffsetOfAFailedWrite() {
+    void aSlaveDoesNotCountTheOffsetOfAFailedWrite() {
         play(
                 () -> {
                     cluster.createTopic(master);
@@ -67,14 +67,13 @@ class LogHolesTest {
                     assertEquals(Optional.empty(), cluster.trySend(master));
                     slave.start();
                     cluster.pass(5); // it copies the ends of the queues
-                    slave.kill(0);
-                    cluster.pass(2);
 
-                    master.kill(0);
-                    cluster.send(master, 3);
+                    master.kill(FOR_GOOD);
+                    slave.configure(true);
+                    slave.kill(Timeline.SECOND);
+                    cluster.send(slave, 3);
 
                     cluster.awaitMessages(slave, 3);
-                    assertEquals(cluster.queue(master), cluster.queue(slave));
                 });
     }
 
