@@ -6,6 +6,7 @@ import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledUnsafeDirectByteBuf;
+import io.netty.util.internal.PlatformDependent;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -28,7 +29,10 @@ public final class LeasedRecords {
 
     /** Wraps the records in one buffer, which takes over the leases. */
     public static ByteBuf of(List<MappedSlice> slices) {
-        if (slices.size() == 1 && slices.get(0).buffer().isDirect()) {
+        // From Java 25 on, Netty has Unsafe only with the option that our scripts give.
+        if (slices.size() == 1
+                && slices.get(0).buffer().isDirect()
+                && PlatformDependent.hasUnsafe()) {
             return new OneSlice(slices.get(0));
         }
         long bytes = 0;
