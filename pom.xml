@@ -106,8 +106,10 @@
 
         <!-- Most JVMs of tests end before the second compiler would pay off. -->
         <test.compilers>-XX:TieredStopAtLevel=1</test.compilers>
+        <!-- Tests block in runAsync. On two cores, Java 25 would give all such tasks one thread. -->
+        <test.pool>-Djava.util.concurrent.ForkJoinPool.common.parallelism=64</test.pool>
         <!-- The JVMs that run tests. The servers that they start by script do verify their classes. -->
-        <test.jvm.args>-Xmx512m -XX:+UseSerialGC ${test.compilers} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.args>
+        <test.jvm.args>-Xmx512m -XX:+UseSerialGC ${test.compilers} ${test.pool} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.args>
 
         <!-- So many test classes run at the same time, each in a JVM of its own. Most of them wait most of the time. -->
         <test.forks>3</test.forks>

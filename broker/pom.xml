@@ -17,7 +17,7 @@
     <properties>
         <bench.skip>false</bench.skip>
         <!-- Little is built beside this module, and most of its tests wait. -->
-        <test.forks>7</test.forks>
+        <test.forks>6</test.forks>
     </properties>
 
     <dependencies>

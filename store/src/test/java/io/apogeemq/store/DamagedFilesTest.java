@@ -197,7 +197,9 @@ class DamagedFilesTest {
         Path root = storeLeft(Left.CLEAN);
         Files.writeString(root.resolve("commitlog/99999999999999999999"), "not a number we have");
         Files.writeString(root.resolve("commitlog/00000000000000000777"), "inside another file");
-        Files.writeString(root.resolve("commitlog/notes\u00e9\n.txt"), "foreign");
+        // In the C locale, Java can name only files in ASCII.
+        String accent = "UTF-8".equals(System.getProperty("sun.jnu.encoding")) ? "\u00e9" : "";
+        Files.writeString(root.resolve("commitlog/notes" + accent + "\n.txt"), "foreign");
         Files.createDirectories(root.resolve("commitlog/lost+found"));
 
         try (MessageStore store = open(config(root))) {
