@@ -458,6 +458,7 @@ public final class BrokerServer implements AutoCloseable {
 
         @Override
         public void truncate(long logEnd) {
+            store.get().losses().beforeTruncation();
             wantedChange = () -> store.truncate(logEnd);
             roleThread.wake();
         }
@@ -475,6 +476,7 @@ public final class BrokerServer implements AutoCloseable {
             } else if (!hasCaughtUp) {
                 term.followedMaster().ifPresent(store.otherMembers()::met);
             }
+            store.get().losses().settle(store.get().offsets().max());
             hasCaughtUp = true;
             if (store.isIncomplete()) {
                 store.markComplete();

@@ -57,6 +57,7 @@ import io.apogeemq.broker.site.SiteChanges;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.stats.StatsFeature;
+import io.apogeemq.broker.storage.LossFeature;
 import io.apogeemq.broker.storage.StorageFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.broker.transaction.TransactionFeature;
@@ -196,6 +197,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             new FailoverFeature(host, election);
             new BackupFeature(host, follower.tables());
             new StorageFeature(host);
+            new LossFeature(host, stats);
             new BudgetFeature(core);
             new ReconfigureFeature(host, follower, roles);
             new StatusFeature(core, delays, follower);

@@ -22,6 +22,7 @@ import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.flush.FlushBacklog;
+import io.apogeemq.store.loss.Losses;
 import io.apogeemq.store.query.AppendedRecords;
 import io.apogeemq.store.query.KeyQuery;
 import io.apogeemq.store.query.QueryResult;
@@ -630,6 +631,11 @@ public final class MessageStore
     /** Number of records read on start. */
     public long recordsScannedAtOpen() {
         return parts.opened.recordsScanned();
+    }
+
+    /** The confirmed messages that can't be read. */
+    public Losses losses() {
+        return parts.losses;
     }
 
     /** Repairs the log from its other copies. */

@@ -15,12 +15,15 @@ import io.apogeemq.store.file.Misplaced;
 import io.apogeemq.store.file.PageCacheId;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
+import io.apogeemq.store.loss.Losses;
 import io.apogeemq.store.query.AppendedRecords;
 import io.apogeemq.store.query.MessageQuery;
 import io.apogeemq.store.read.ColdRead;
 import io.apogeemq.store.read.MessageReader;
+import io.apogeemq.store.recovery.DamageReport;
 import io.apogeemq.store.recovery.StoreOpener;
 import io.apogeemq.store.repair.LogRepairs;
+import io.apogeemq.store.repair.LogSpan;
 import io.apogeemq.store.repair.Repairer;
 import io.apogeemq.store.repair.SkippedRecords;
 import io.apogeemq.store.replica.ConfirmedFile;
@@ -39,6 +42,7 @@ import java.io.IOException;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -72,6 +76,7 @@ final class StoreParts {
     final RetentionTask retention;
     final Scrub scrub;
     final LogRepairs repairs;
+    final Losses losses;
     final Optional<MessageQuery> query;
     final Supplier<LogReplay> replays;
 
@@ -79,6 +84,7 @@ final class StoreParts {
     private final long newestAtOpen; // store time
     private final AtomicBoolean started = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
+    private volatile boolean hasFollowed;
     private volatile Runnable onWritten = () -> {};
 
     static StoreParts open(
@@ -125,6 +131,7 @@ final class StoreParts {
                 config.preallocateBytes(),
                 config.maxMessageBytes(),
                 config.appendPropertyCrc(),
+                config.flush().isSync(),
                 config.delayLevels(),
                 config.index());
     }
@@ -279,15 +286,30 @@ final class StoreParts {
                                 opened.index(),
                                 pipeline.dispatchThread,
                                 pipeline.dispatched,
-                                replays),
+                                replays,
+                                this::displaced),
                         opened.checkpoint()::checksumsFrom,
                         clock,
                         loops);
+        this.losses =
+                new Losses(
+                        opened.losses(),
+                        commitLog,
+                        replicaLog,
+                        opened.queues(),
+                        pipeline.dispatched,
+                        repairs);
         watchTasks();
         repairs.open();
-        opened.damage()
-                .skippedRanges()
-                .forEach(it -> commitLog.damage().report(it.fromPhysicalOffset()));
+        for (DamageReport.Range skipped : opened.damage().skippedRanges()) {
+            commitLog.damage().report(skipped.fromPhysicalOffset());
+            commitLog.damage().sighted(skipped.fromPhysicalOffset());
+        }
+        losses.open();
+    }
+
+    private void displaced(LogSpan span, Map<String, Long> messages) {
+        losses.displaced(span, messages);
     }
 
     private void pauseForRepair() {
@@ -357,12 +379,14 @@ final class StoreParts {
         } catch (IOException e) {
             throw new StoreException("the checkpoint can't be written: " + e.getMessage(), e);
         }
+        hasFollowed = true;
         gate.follow();
 
         retention.followMaster(0);
     }
 
     void lead() {
+        losses.settle(hasFollowed ? commitLog.writtenOffset() : opened.end());
         replicaLog.lead();
 
         retention.lead();
@@ -384,6 +408,7 @@ final class StoreParts {
         pipeline.visibility.confirmed().fail(new StoreException("the store is closed"));
         checkpointThread.close();
         retention.close();
+        losses.close();
         try {
             boolean complete =
                     wasSound

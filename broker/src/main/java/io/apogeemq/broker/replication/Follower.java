@@ -183,7 +183,9 @@ public final class Follower implements AutoCloseable {
         if (isClosing) {
             link.close();
         }
-        LogComparison.Result result = Rejoining.decide(link.compare(), site, store);
+        LogComparison.Result compared = link.compare();
+        noteLoss(compared, next);
+        LogComparison.Result result = Rejoining.decide(compared, site, store);
         if (result instanceof LogComparison.Result.Truncate truncate) {
             requireAllowed(truncate.logEnd(), next);
             log.warn(
@@ -225,12 +227,7 @@ public final class Follower implements AutoCloseable {
     private void requireAllowed(long from, Master next) throws IOException {
         long end = store.offsets().max();
         ConfirmedFile file = store.replicaLog().knownConfirmed();
-        // A standby gets only confirmed bytes. The offset itself may be the end of a filler.
-        long confirmedEnd =
-                store.replicaLog()
-                        .lastRecord(site.isStandby() ? end : file.offset())
-                        .map(RecordMark::endOffset)
-                        .orElse(0L);
+        long confirmedEnd = confirmedEnd();
         Truncation.Verdict verdict =
                 new Truncation(from, end, confirmedEnd, consent(next)).decide(changes::canKeep);
         if (verdict == Truncation.Verdict.ALLOWED) {
@@ -261,6 +258,33 @@ public final class Follower implements AutoCloseable {
                         + confirmedEnd
                         + "'. "
                         + choice);
+    }
+
+    /** A standby gets only confirmed bytes. The offset itself may be the end of a filler. */
+    private long confirmedEnd() {
+        long below =
+                site.isStandby()
+                        ? store.offsets().max()
+                        : store.replicaLog().knownConfirmed().offset();
+        return store.replicaLog().lastRecord(below).map(RecordMark::endOffset).orElse(0L);
+    }
+
+    /** Consumers don't get what the master lacks, whether this replica keeps it or not. */
+    private void noteLoss(LogComparison.Result compared, Master next) throws IOException {
+        long from;
+        if (compared instanceof LogComparison.Result.Truncate truncate) {
+            from = truncate.logEnd();
+        } else if (compared instanceof LogComparison.Result.StartOver startOver) {
+            from = startOver.differentFrom();
+        } else if (compared.equals(LogComparison.foreign())) {
+            from = store.replicaLog().firstOffset();
+        } else {
+            return;
+        }
+        // The confirmed offset is a lower bound, so all of such a tail counts.
+        if (confirmedEnd() > from || consent(next) != Truncation.Consent.NONE) {
+            store.losses().masterLacks(from);
+        }
     }
 
     private Truncation.Consent consent(Master next) {

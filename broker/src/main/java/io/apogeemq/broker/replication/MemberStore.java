@@ -15,6 +15,7 @@ import io.apogeemq.store.closed.ClosedStore;
 import io.apogeemq.store.dispatch.ArrivalListener;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
+import io.apogeemq.store.loss.LossesAtStart;
 import io.apogeemq.store.repair.Repairer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -52,6 +53,7 @@ public final class MemberStore implements AutoCloseable {
 
     private final Config config;
     private final StoreFiles files;
+    private final StoreLayout layout;
     private final ClosedStore closed;
     private final ArrivalListener arrivals;
     private final Machine machine;
@@ -77,7 +79,7 @@ public final class MemberStore implements AutoCloseable {
         this.otherMembers =
                 new OtherMembers(config, files, machine, () -> isReplicated, this::knownConfirmed);
         this.lender = new LogLender(config.identity(), this, machine);
-        var layout = new StoreLayout(config.store().rootDir(), config.store().commitLogDir());
+        this.layout = new StoreLayout(config.store().rootDir(), config.store().commitLogDir());
         this.repairer =
                 new Repairer(
                         files,
@@ -232,6 +234,9 @@ public final class MemberStore implements AutoCloseable {
                     hasHole ? closed.wholeFrom(closed.behindChangedBytes()) : closed.wholeBelow();
             if (hasHole && !mayCutAtHole(whole)) {
                 whole = closed.wholeFrom(confirmedAtStart);
+            }
+            if (hasHole && !config.store().flush().isSync()) {
+                new LossesAtStart(files, layout, machine.clock()).beforeCutAt(whole);
             }
             closed.truncate(whole);
         }

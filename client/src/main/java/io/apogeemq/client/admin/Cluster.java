@@ -2,6 +2,7 @@ package io.apogeemq.client.admin;
 
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.protocol.admin.AcknowledgeLossHeader;
 import io.apogeemq.remoting.protocol.admin.ArchiveChangeHeader;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
 import io.apogeemq.remoting.protocol.admin.BrokerStatsData;
@@ -262,6 +263,19 @@ public final class Cluster {
         return storeVerify(
                 brokerAddress,
                 new VerifyStoreRequestHeader(VerifyStoreRequestHeader.STOP, Long.MAX_VALUE / 2));
+    }
+
+    /**
+     * Ends a broker's report of lost messages. It deletes nothing.
+     *
+     * @param upTo the row {@code apogee.lastLoss} of its status; later losses are still reported
+     */
+    public void acknowledgeLoss(String brokerAddress, long upTo) {
+        calls.ask(
+                "the acknowledgement of the losses of broker '" + brokerAddress + "'",
+                brokerAddress,
+                RequestCode.ACKNOWLEDGE_LOSS,
+                new AcknowledgeLossHeader(upTo));
     }
 
     /** What a master has archived. It lists the archive for this. */

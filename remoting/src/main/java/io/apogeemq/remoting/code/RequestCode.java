@@ -554,6 +554,9 @@ public final class RequestCode {
     /** Member to member: bytes of its log, to repair a damaged one. */
     public static final int READ_LOG = 30_034;
 
+    /** Admin tool to broker: stop reporting the lost messages that an operator has seen. */
+    public static final int ACKNOWLEDGE_LOSS = 30_035;
+
     /** Controller to controller: a call of the Raft protocol. */
     public static final int RAFT_MESSAGE = 30_012;
 

@@ -20,7 +20,6 @@ import io.apogeemq.store.repair.FileCopy;
 import io.apogeemq.store.replica.ConfirmedFile;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -31,8 +30,6 @@ import java.util.List;
  * <p>Threads: each instance is confined to one; it locks out other processes and open stores.
  */
 public final class ClosedStore {
-
-    private static final int SECTOR_BYTES = 512;
 
     private final StoreConfig config;
     private final StoreFiles files;
@@ -89,7 +86,8 @@ public final class ClosedStore {
                         bytes -> {})) {
             for (LogWalk.Step step = walk.next(); step != LogWalk.Step.END; step = walk.next()) {
                 if (step == LogWalk.Step.DAMAGE || step == LogWalk.Step.GAP) {
-                    if (mayBeLostWrite(log, walk.rangeFrom(), walk.rangeTo())) {
+                    if (log.mayBeLostWrite(
+                            walk.rangeFrom(), walk.rangeTo(), config.commitLogFileBytes())) {
                         break;
                     }
                     behind = walk.rangeTo();
@@ -97,19 +95,6 @@ public final class ClosedStore {
             }
         }
         return behind;
-    }
-
-    /** The log is written over zeros, so a lost write leaves zeros up to the end of a sector. */
-    private boolean mayBeLostWrite(FileCopy log, long from, long to) throws IOException {
-        long at = from;
-        while (at < to) {
-            at = Math.min(to, at + SECTOR_BYTES - at % config.commitLogFileBytes() % SECTOR_BYTES);
-            ByteBuffer last = log.bytes(at - 1, 1);
-            if (!last.hasRemaining() || last.get(0) == 0) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** How much of the log the last checkpoint has found on disk; no recovery truncates it. */

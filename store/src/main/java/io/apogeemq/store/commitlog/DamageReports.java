@@ -44,6 +44,7 @@ public final class DamageReports {
     private final ConcurrentNavigableMap<Long, Lost> lost = new ConcurrentSkipListMap<>();
     private final Set<Long> withinRecords = ConcurrentHashMap.newKeySet();
     private final Set<Passed> passed = ConcurrentHashMap.newKeySet();
+    private final Set<Long> sightings = ConcurrentHashMap.newKeySet();
     private final AtomicLong repairs = new AtomicLong();
     private volatile BooleanSupplier hasCopies = () -> false;
     private volatile Runnable onReport = () -> {};
@@ -71,9 +72,11 @@ public final class DamageReports {
      * @return whether a repair is under way, so that the caller should wait and read again
      */
     public boolean report(long physicalOffset) {
-        if (!isRepairable()
-                || behindLost(physicalOffset) > physicalOffset
-                || withinRecords.contains(physicalOffset)) {
+        if (!isRepairable()) {
+            sighted(physicalOffset);
+            return false;
+        }
+        if (behindLost(physicalOffset) > physicalOffset || withinRecords.contains(physicalOffset)) {
             return false;
         }
         if (pending.size() < MAX_PENDING
@@ -104,6 +107,13 @@ public final class DamageReports {
     public void passed(Passed message) {
         if (passed.size() < MAX_PASSED) {
             passed.add(message);
+        }
+    }
+
+    /** Notes damage for which nobody waits any more, so that its messages are counted as lost. */
+    public void sighted(long physicalOffset) {
+        if (sightings.size() < MAX_LOST) {
+            sightings.add(physicalOffset);
         }
     }
 
@@ -143,6 +153,7 @@ public final class DamageReports {
     /** Replaces what is known to be lost between two offsets. */
     public void replaceLost(long from, long to, List<Lost> ranges) {
         ranges.forEach(range -> lost.put(range.from(), range));
+        ranges.forEach(range -> sighted(range.from()));
         lost.subMap(from, to).values().retainAll(ranges);
         while (lost.size() > MAX_LOST && lost.firstKey() < from) {
             lost.pollFirstEntry();
@@ -153,6 +164,15 @@ public final class DamageReports {
     }
 
     // ---- for operators
+
+    /** The offsets that were {@link #sighted}, in the order of the log. */
+    public List<Long> sightings() {
+        return sightings.stream().sorted().toList();
+    }
+
+    public void forgetSighting(long physicalOffset) {
+        sightings.remove(physicalOffset);
+    }
 
     /** What no copy could repair, in the order of the log. */
     public List<Lost> lost() {

@@ -24,6 +24,7 @@ import java.nio.file.Path;
  * queues                                       ends of all queues at the last clean stop; deleted topics
  * abort                                        is there while a store is open; text: process id
  * lock                                         locked while a store is open; text: process id
+ * losses                                       confirmed messages that can't be read; our own
  * clockGrace                                   a jump of the clock that retention does not trust yet; our own
  * timeSteps                                    where the store times jump in the log; our own
  * reserve                                      space kept for small files on a full disk; zeros
@@ -124,6 +125,10 @@ public record StoreLayout(Path rootDir, Path commitLogDir) {
 
     public Path lockFile() {
         return rootDir.resolve("lock");
+    }
+
+    public Path lossesFile() {
+        return rootDir.resolve("losses");
     }
 
     public Path clockGraceFile() {

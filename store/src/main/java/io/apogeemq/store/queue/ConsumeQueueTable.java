@@ -102,6 +102,11 @@ public final class ConsumeQueueTable implements DerivedStore {
         return batchTopics.contains(topic);
     }
 
+    /** Whether a record belongs to a topic that was deleted since. */
+    public boolean wasDeletedAfter(String topic, long physicalOffset) {
+        return deletedTopics.isDeleted(topic, physicalOffset);
+    }
+
     /** Whether a topic has any queue. */
     public boolean hasTopic(String topic) {
         return topics.containsKey(topic);

@@ -103,9 +103,11 @@ final class RecordTrust {
      */
     boolean awaitsRepair(long physicalOffset, long repairsBefore) {
         DamageReports damage = commitLog.damage();
-        if (!damage.isRepairable()
-                || physicalOffset < commitLog.minOffset()
-                || physicalOffset >= commitLog.writtenOffset()) {
+        if (physicalOffset < commitLog.minOffset() || physicalOffset >= commitLog.writtenOffset()) {
+            return false;
+        }
+        if (!damage.isRepairable()) {
+            damage.sighted(physicalOffset);
             return false;
         }
         if (!isValid(physicalOffset)) {
@@ -139,6 +141,7 @@ final class RecordTrust {
 
     private void report(long physicalOffset) {
         damaged.increment();
+        commitLog.damage().sighted(physicalOffset);
         if (loggedRanges.size() < MAX_LOGGED_RANGES
                 && loggedRanges.add(physicalOffset >>> LOGGED_RANGE_BITS)) {
             log.error(

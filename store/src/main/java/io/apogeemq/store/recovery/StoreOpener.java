@@ -5,6 +5,7 @@ import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.store.checkpoint.AbortMarker;
 import io.apogeemq.store.checkpoint.QueueRegistry;
 import io.apogeemq.store.checkpoint.StoreCheckpoint;
+import io.apogeemq.store.commitlog.LogFile;
 import io.apogeemq.store.commitlog.QueueOffsets;
 import io.apogeemq.store.commitlog.RecordProbe;
 import io.apogeemq.store.commitlog.RecordScanner;
@@ -24,9 +25,11 @@ import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.index.IndexConfig;
 import io.apogeemq.store.index.MessageIndex;
 import io.apogeemq.store.light.LightQueueTable;
+import io.apogeemq.store.loss.LossesAtStart;
 import io.apogeemq.store.queue.ConsumeQueueTable;
 import io.apogeemq.store.queue.DeletedTopics;
 import io.apogeemq.store.queue.QueueTableConfig;
+import io.apogeemq.store.repair.FileCopy;
 import io.apogeemq.store.repair.Repairer;
 import io.apogeemq.store.time.TimeSteps;
 import java.io.IOException;
@@ -91,6 +94,7 @@ public final class StoreOpener {
             int preallocateBytes,
             int maxMessageBytes,
             boolean appendPropertyCrc,
+            boolean isSyncFlush,
             List<Duration> delayLevels,
             IndexConfig index) {}
 
@@ -118,6 +122,7 @@ public final class StoreOpener {
             QueueRegistry.Content registered,
             AbortMarker abortMarker,
             DamageReport damage,
+            LossesAtStart losses,
             long recordsScanned,
             boolean mayHaveLostMessages,
             boolean hadCrashed) {
@@ -225,9 +230,12 @@ public final class StoreOpener {
 
     public Opened open() throws IOException {
         makeRoom();
-        Before before = lookBack();
+        var losses = new LossesAtStart(files, layout, clock);
+        Before before = lookBack(losses);
         Derived derived = loadDerived(before);
         Replayed log = replayLog(before, derived);
+        losses.checkEnd(log.end(), before.found(), before.registered(), derived.queues());
+        excuseLostWrites(before, losses);
         long wholeBelow =
                 Math.min(before.damage().firstOffset(before.found().flushedOffset()), log.end());
         QueueRegistry.Content known =
@@ -260,6 +268,7 @@ public final class StoreOpener {
                 registered,
                 before.abortMarker(),
                 before.damage(),
+                losses,
                 log.records(),
                 before.afterPowerCut() || before.damage().lostBytes() > 0,
                 before.lastStop().crashed());
@@ -267,7 +276,7 @@ public final class StoreOpener {
 
     // ---- 1. how the store was left
 
-    private Before lookBack() throws IOException {
+    private Before lookBack(LossesAtStart losses) throws IOException {
         files.createDirectories(layout.commitLogDir());
         files.createDirectories(layout.consumeQueueDir());
         AbortMarker abortMarker = new AbortMarker(files, layout.abortFile());
@@ -278,6 +287,7 @@ public final class StoreOpener {
         QueueRegistry.Content written = registry.readOrEmpty();
         QueueRegistry.Content registered = found.wasChanged() ? written.withoutLengths() : written;
         refuseAnEmptyLog(found, registered);
+        losses.checkFiles(found);
 
         DamageReport damage = new DamageReport();
         MappedFileQueue segments =
@@ -590,6 +600,22 @@ public final class StoreOpener {
                             + " flushedBefore={}",
                     end,
                     found.flushedOffset());
+        }
+    }
+
+    /** Under SYNC_FLUSH, nobody was promised the records that a power cut has kept from the disk. */
+    private void excuseLostWrites(Before before, LossesAtStart losses) throws IOException {
+        if (!config.isSyncFlush() || !before.afterPowerCut()) {
+            return;
+        }
+        var log = new FileCopy("this store", files, LogFile.of(files, layout.commitLogDir()));
+        for (DamageReport.Range hole : before.damage().skippedRanges()) {
+            long from = hole.fromPhysicalOffset();
+            long to = hole.toPhysicalOffset();
+            if (from >= before.found().flushedOffset()
+                    && log.mayBeLostWrite(from, to, config.commitLogFileBytes())) {
+                losses.excuseUnlessConfirmed(from, to);
+            }
         }
     }
 

@@ -17,6 +17,20 @@ import java.util.List;
 public record FileCopy(String name, StoreFiles files, List<LogFile> log) implements LogCopy {
 
     private static final int PAGE_BYTES = 4096;
+    private static final int SECTOR_BYTES = 512;
+
+    /** The log is written over zeros, so a lost write leaves zeros up to the end of a sector. */
+    public boolean mayBeLostWrite(long from, long to, int fileBytes) throws IOException {
+        long at = from;
+        while (at < to) {
+            at = Math.min(to, at + SECTOR_BYTES - at % fileBytes % SECTOR_BYTES);
+            ByteBuffer last = bytes(at - 1, 1);
+            if (!last.hasRemaining() || last.get(0) == 0) {
+                return true;
+            }
+        }
+        return false;
+    }
 
     @Override
     public Part read(long from, int wantedBytes) throws IOException {

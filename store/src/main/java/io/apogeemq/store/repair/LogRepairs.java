@@ -233,6 +233,23 @@ public final class LogRepairs implements AutoCloseable {
         return length <= 0 ? ByteBuffer.allocate(0) : repairer.read(from, (int) length);
     }
 
+    /** The damaged part of the log that has an offset, if there is one. */
+    public Optional<LogSpan> damageAt(long offset) throws IOException {
+        long written = commitLog.writtenOffset();
+        if (offset < commitLog.minOffset() || offset >= written) {
+            return Optional.empty();
+        }
+        return repairer.find(
+                        recordBefore(offset), offset, written, new RecordScanner(checksumsFrom))
+                .map(Damage::span)
+                .filter(it -> it.from() <= offset);
+    }
+
+    /** The first damaged part between two record boundaries. */
+    public Optional<LogSpan> damageBetween(long from, long to) throws IOException {
+        return repairer.find(from, to - 1, to, new RecordScanner(checksumsFrom)).map(Damage::span);
+    }
+
     /** Where the last intact record begins that ends at or below an offset; else the log. */
     private long recordBefore(long physicalOffset) {
         return records.lastRecord(physicalOffset)

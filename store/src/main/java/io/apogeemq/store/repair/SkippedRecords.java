@@ -10,9 +10,12 @@ import io.apogeemq.store.index.MessageIndex;
 import io.apogeemq.store.queue.ConsumeQueueTable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,14 +38,18 @@ public final class SkippedRecords {
     private final DispatchThread dispatch;
     private final OffsetWatermark dispatched;
     private final Supplier<LogReplay> replays;
+    private final BiConsumer<LogSpan, Map<String, Long>> onDisplaced;
 
+    /** @param onDisplaced takes the numbers of messages, by topic, that get no entry */
     public SkippedRecords(
             CommitLog commitLog,
             ConsumeQueueTable queues,
             Optional<MessageIndex> index,
             DispatchThread dispatch,
             OffsetWatermark dispatched,
-            Supplier<LogReplay> replays) {
+            Supplier<LogReplay> replays,
+            BiConsumer<LogSpan, Map<String, Long>> onDisplaced) {
+        this.onDisplaced = onDisplaced;
         this.commitLog = commitLog;
         this.queues = queues;
         this.index = index;
@@ -83,10 +90,12 @@ public final class SkippedRecords {
     }
 
     private void restore(LogReplay replay, long from, long to) {
+        Map<String, Long> displaced = new HashMap<>();
         try {
             for (long at = from; at < to; at = replay.next()) {
                 if (replay.read(at, Long.MAX_VALUE) && !queues.restore(replay.record())) {
                     DispatchRecord record = replay.record();
+                    displaced.merge(record.topic(), (long) record.messages(), Long::sum);
                     log.error(
                             "a repaired message has lost its place in its queue, export it with 'mqstore dump' and"
                                     + " send it again topic={} queueId={} queueOffset={} physicalOffset={}",
@@ -109,6 +118,9 @@ public final class SkippedRecords {
                     "repaired messages can't be put into their queues, run 'mqstore repair' from={}",
                     from,
                     e);
+        }
+        if (!displaced.isEmpty()) {
+            onDisplaced.accept(new LogSpan(from, to), displaced);
         }
     }
 }

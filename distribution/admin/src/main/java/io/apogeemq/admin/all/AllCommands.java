@@ -3,6 +3,7 @@ package io.apogeemq.admin.all;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandList;
 import io.apogeemq.admin.backup.BackupCommand;
+import io.apogeemq.admin.cluster.AcknowledgeLoss;
 import io.apogeemq.admin.cluster.ArchiveCommands;
 import io.apogeemq.admin.cluster.BrokerStatus;
 import io.apogeemq.admin.cluster.CleanBrokerMetadata;
@@ -145,6 +146,7 @@ public final class AllCommands implements CommandList {
                 BrokerStatus.ofSettings(),
                 UpdateBrokerConfig.command(),
                 StoreVerify.command(),
+                AcknowledgeLoss.command(),
                 ArchiveCommands.status(),
                 ArchiveCommands.adopt(),
                 ArchiveCommands.remove(),

@@ -79,6 +79,7 @@ public record FindingLink(String list, String name, String tab, Link link) {
                     ARCHIVE_FAILS,
                     FOREIGN_OBJECTS,
                     STORE_DAMAGED,
+                    MESSAGES_LOST,
                     DISK_FULL,
                     RULES_NOT_LOADED ->
                     "status";

@@ -83,13 +83,13 @@ class SiteMemoryTest extends TwoSites {
         assertThrows(ClientException.class, () -> new Traffic(east.nameServers()).send(99, 1));
         until(() -> following(old).state().contains("bytes of this log"));
         assertContains("bytes of this log", failure(east, "standbyPromote", "-c", "Cluster"));
-        assertEquals(List.of("site-replaced"), findings(east));
+        assertEquals(List.of("site-replaced", "messages-lost"), findings(east));
         assertEquals(List.of("standby-missing"), findings(west));
 
         west.stop("b");
         east.stop("a");
         east.start("a");
-        assertEquals(List.of("site-replaced"), findings(east));
+        assertEquals(List.of("site-replaced", "messages-lost"), findings(east));
         assertEquals(sent, new Traffic(east.nameServers()).consume(10));
     }
 

@@ -1,0 +1,275 @@
+package io.apogeemq.store.loss;
+
+import io.apogeemq.common.concurrent.OffsetWatermark;
+import io.apogeemq.store.commitlog.CommitLog;
+import io.apogeemq.store.commitlog.RecordScanner;
+import io.apogeemq.store.file.MappedSlice;
+import io.apogeemq.store.loss.Loss.Cause;
+import io.apogeemq.store.loss.Loss.State;
+import io.apogeemq.store.queue.ConsumeQueueTable;
+import io.apogeemq.store.queue.EntryCounts;
+import io.apogeemq.store.repair.LogRepairs;
+import io.apogeemq.store.repair.LogSpan;
+import io.apogeemq.store.replica.RecordMark;
+import io.apogeemq.store.replica.ReplicaLog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The confirmed messages of which an open store knows that they can't be read.
+ *
+ * <p>Threads: any that may wait for the disk. {@code lock} is held while the log is read and the file
+ * is written.
+ */
+public final class Losses {
+    private static final Logger log = LoggerFactory.getLogger(Losses.class);
+
+    /** A longer tail is counted by its queue entries. */
+    private static final long MAX_READ_BYTES = 256 << 20;
+
+    private final LossesAtStart start;
+    private final LossFile file;
+    private final CommitLog commitLog;
+    private final ReplicaLog records;
+    private final ConsumeQueueTable queues;
+    private final OffsetWatermark dispatched;
+    private final DamageLosses damage;
+    private final long endAtOpen;
+    private final ReentrantLock lock = new ReentrantLock();
+    private volatile boolean isSettled; // written under lock
+    private boolean isTruncating; // guarded by lock
+    private boolean isClosed; // guarded by lock
+
+    public Losses(
+            LossesAtStart start,
+            CommitLog commitLog,
+            ReplicaLog records,
+            ConsumeQueueTable queues,
+            OffsetWatermark dispatched,
+            LogRepairs repairs) {
+        this.start = start;
+        this.file = start.file;
+        this.commitLog = commitLog;
+        this.records = records;
+        this.queues = queues;
+        this.dispatched = dispatched;
+        this.damage = new DamageLosses(start, commitLog, queues, repairs);
+        this.endAtOpen = commitLog.writtenOffset();
+        this.isSettled = file.all().isEmpty();
+    }
+
+    /** Notes the damage that recovery has seen, and asks the other copies again for what is known. */
+    public void open() {
+        reviewOrLog();
+        for (Loss loss : reported()) {
+            if (loss.cause() == Cause.DAMAGE && loss.from() >= commitLog.minOffset()) {
+                commitLog.damage().report(loss.from());
+            }
+        }
+    }
+
+    /** What no operator has acknowledged, as of the last {@link #review}. Does not wait. */
+    public List<Loss> reported() {
+        return file.all().stream().filter(it -> it.state() == State.REPORTED).toList();
+    }
+
+    /** Notes new damage and repairs, unless another thread is at work. Reads nothing if there are none. */
+    public void review() {
+        if (lock.tryLock()) {
+            try {
+                if (!isClosed) {
+                    damage.review(dispatched.value());
+                    file.save();
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(
+                        "lost messages can't be noted, check the disk: " + e, e);
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
+    /** The same for a caller that has to go on. */
+    public void reviewOrLog() {
+        try {
+            review();
+        } catch (UncheckedIOException e) {
+            log.warn("lost messages can't be noted, check the disk", e.getCause());
+        }
+    }
+
+    /** Durably ends the reports of the losses up to a number, and returns them. */
+    public List<Loss> acknowledge(long upTo) throws IOException {
+        lock.lock();
+        try {
+            requireOpen();
+            List<Loss> seen = reported().stream().filter(it -> it.number() <= upTo).toList();
+            seen.forEach(it -> file.replace(it, List.of(it.in(State.CLOSED))));
+            try {
+                file.save();
+            } catch (IOException e) {
+                seen.forEach(it -> file.replace(it.in(State.CLOSED), List.of(it)));
+                throw e;
+            }
+            return seen;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Repaired records have no place in their queues. Does not wait: the next review saves it. */
+    public void displaced(LogSpan span, Map<String, Long> messages) {
+        file.add(
+                Cause.DISPLACED,
+                State.REPORTED,
+                span.from(),
+                span.to(),
+                0,
+                new Tally(messages, true));
+    }
+
+    /** Durably notes that the master lacks this log from an offset on. A repeat changes nothing. */
+    public void masterLacks(long from) throws IOException {
+        lock.lock();
+        try {
+            requireOpen();
+            long to = commitLog.writtenOffset();
+            int crc = records.lastRecord(to).map(RecordMark::crc32).orElse(0);
+            List<Loss> same =
+                    file.of(Cause.NOT_ON_MASTER).stream()
+                            .filter(it -> it.to() == to && it.lastCrc() == crc)
+                            .toList();
+            if (from < to && same.stream().noneMatch(it -> it.from() <= from)) {
+                Tally messages =
+                        to - from <= MAX_READ_BYTES
+                                ? Tally.ofTail(start.files, start.layout, from, to)
+                                : new Tally(
+                                        EntryCounts.of(queues, from, to).entries(),
+                                        dispatched.value() >= to);
+                file.add(Cause.NOT_ON_MASTER, State.REPORTED, from, to, crc, messages);
+                same.forEach(file::remove);
+                isSettled = false;
+            }
+            file.save();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** The end of this log is about to go, so it no longer proves that the master has it. */
+    public void beforeTruncation() {
+        lock.lock();
+        try {
+            isTruncating = true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Decides on lost ends, when this log has become the master's or has caught up with it. What it
+     * lacks now, replication won't bring back.
+     *
+     * @param end of what was recovered or replicated
+     */
+    public void settle(long end) {
+        if (isSettled) {
+            return;
+        }
+        lock.lock();
+        try {
+            if (isClosed || isTruncating) {
+                return;
+            }
+            for (Loss loss : file.all()) {
+                if (loss.to() <= end && isBack(loss)) {
+                    file.remove(loss);
+                } else if (loss.state() == State.SUSPECTED) {
+                    long from = end < loss.to() ? Math.max(end, loss.from()) : loss.from();
+                    file.add(
+                            Cause.LOST_END,
+                            State.REPORTED,
+                            from,
+                            loss.to(),
+                            0,
+                            lostFrom(loss, from));
+                    file.remove(loss);
+                }
+            }
+            isSettled = true;
+            file.trySave();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean isBack(Loss loss) {
+        if (loss.cause() != Cause.LOST_END && loss.cause() != Cause.NOT_ON_MASTER) {
+            return false;
+        }
+        if (loss.to() <= commitLog.minOffset()) { // the master's retention has passed it
+            return loss.state() == State.SUSPECTED;
+        }
+        Optional<RecordMark> last = records.lastRecord(loss.to());
+        if (loss.cause() == Cause.NOT_ON_MASTER) {
+            return last.filter(it -> it.crc32() == loss.lastCrc()).isPresent();
+        }
+        // Once a master has gone on without them, newer records may end at the same offset.
+        return last.filter(
+                        it -> it.endOffset() == loss.to() || loss.to() % records.fileBytes() == 0)
+                .filter(
+                        it ->
+                                loss.state() == State.SUSPECTED
+                                        || (endAtOpen < loss.to() && isOlder(it, loss)))
+                .isPresent();
+    }
+
+    private boolean isOlder(RecordMark record, Loss loss) {
+        try (MappedSlice bytes =
+                records.slice(record.physicalOffset(), record.recordBytes()).orElse(null)) {
+            var scanner = new RecordScanner();
+            return bytes != null
+                    && scanner.inspect(
+                                    bytes.buffer(),
+                                    0,
+                                    bytes.length(),
+                                    record.physicalOffset(),
+                                    false)
+                            == RecordScanner.RecordCheck.VALID
+                    && scanner.storeTimestamp() < loss.foundMillis();
+        }
+    }
+
+    /** Leaves out the part that was fetched again. */
+    private Tally lostFrom(Loss loss, long from) {
+        try {
+            return loss.messages().minus(EntryCounts.of(queues, loss.from(), from).entries());
+        } catch (IOException e) {
+            return loss.messages(); // too many are better than none
+        }
+    }
+
+    private void requireOpen() throws IOException {
+        if (isClosed) {
+            throw new IOException("the store is closed");
+        }
+    }
+
+    /** Call while the log and the queues can still be read. */
+    public void close() {
+        lock.lock();
+        try {
+            reviewOrLog();
+            isClosed = true;
+        } finally {
+            lock.unlock();
+        }
+    }
+}
