@@ -19,15 +19,18 @@ public record FileCopy(String name, StoreFiles files, List<LogFile> log) impleme
     private static final int PAGE_BYTES = 4096;
     private static final int SECTOR_BYTES = 512;
 
-    /** The log is written over zeros, so a lost write leaves zeros up to the end of a sector. */
+    /** Whole records are written over zeros. So a lost write leaves only zeros of a record in some sector. */
     public boolean mayBeLostWrite(long from, long to, int fileBytes) throws IOException {
-        long at = from;
+        ByteBuffer zeros = ByteBuffer.allocate(SECTOR_BYTES);
+        long at = from + Short.BYTES; // most lengths begin with two zeros
         while (at < to) {
-            at = Math.min(to, at + SECTOR_BYTES - at % fileBytes % SECTOR_BYTES);
-            ByteBuffer last = bytes(at - 1, 1);
-            if (!last.hasRemaining() || last.get(0) == 0) {
+            long inSector = SECTOR_BYTES - at % fileBytes % SECTOR_BYTES;
+            int length = (int) Math.min(inSector, to - at);
+            ByteBuffer piece = bytes(at, length);
+            if (piece.remaining() < length || piece.equals(zeros.limit(length))) {
                 return true;
             }
+            at += length;
         }
         return false;
     }

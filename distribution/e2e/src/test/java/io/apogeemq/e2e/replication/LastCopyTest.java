@@ -10,7 +10,6 @@ import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.LogDamage;
 import io.apogeemq.store.file.StoreLayout;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,12 +51,17 @@ class LastCopyTest extends TwoSites {
         BrokerServer a = east.start("a");
         BrokerServer b = west.start("b", standby());
         Crash crash = new Crash(store("a"));
-        send(east, 30);
+        send(east, 20);
+        String binary = "\0\0\0\0\0\0\0\1\0".repeat(200);
+        try (Producer producer = new Traffic(east.nameServers()).producer()) {
+            producer.send(Message.builder("Binary").body("zeros" + binary).build());
+        }
+        send(east, 10);
         awaitCopied(a, b);
         west.stop("b");
         east.stop("a");
         crash.leave(isMountedAgain);
-        LogDamage damage = LogDamage.at(store("a"), withHeaderInOneSector(sent.subList(5, 25)));
+        LogDamage damage = LogDamage.at(store("a"), "zeros");
 
         a = east.start("a", "logRepairTimeout=0");
         assertEquals(30, east.messages(a, "Orders", QUEUES));
@@ -203,15 +207,6 @@ class LastCopyTest extends TwoSites {
         east.disk("a").fillTo(10);
         until(() -> east.status(former).state().equals("following"));
         assertContains(sent.get(14), truncated("east/a"));
-    }
-
-    /** A header has zeros, which look like a lost write at the end of a sector. */
-    private String withHeaderInOneSector(List<String> bodies) {
-        String log = new String(east.log("a"), StandardCharsets.ISO_8859_1);
-        return bodies.stream()
-                .filter(it -> log.indexOf(it) % 512 > 100 && log.indexOf(it) % 512 < 400)
-                .findFirst()
-                .orElseThrow();
     }
 
     private Path store(String member) {
